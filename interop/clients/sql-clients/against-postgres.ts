@@ -13,6 +13,7 @@ import {
   sharedFunctions,
   textRowsOf,
 } from './same-functions.ts';
+import { castCalls, nestedCalls, operatorCalls, syntaxCalls } from './same-operators.ts';
 import { toolStatements } from './tool-statements.ts';
 
 const TIME_ZONE = '-c TimeZone=Europe/Prague';
@@ -93,6 +94,15 @@ export async function checkAgainstPostgres(
   await score.check("FILTER, nested values and patterns have PostgreSQL's answers, or fail", () =>
     compareEdgeCalls(pair, { all }),
   );
+  await score.check('operators and casts have the answers of PostgreSQL, or fail', async () => {
+    const lists = all
+      ? [syntaxCalls, ...nestedCalls(1, 300), ...castCalls(), ...(await operatorCalls(postgres))]
+      : nestedCalls(1, 20);
+    const { equalCount, refusedCount, differences } = await compareCalls(pair, lists);
+    score.say(`${equalCount} expressions have the same answer, and ${refusedCount} are refused`);
+    assert.deepEqual(differences.slice(0, 20), []);
+    assert.ok(equalCount > refusedCount);
+  });
   await score.check('postgres_fdw imports the topics, and sends its conditions', () =>
     checkForeignTables(server, env),
   );

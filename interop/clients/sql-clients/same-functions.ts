@@ -20,7 +20,15 @@ interface Comparison {
 /** Their answers are about the server, the session or the moment. */
 const aboutServer =
   /^(pg_(?!size_pretty)|has_|current_|session_|inet_|txid_)|_description$|^(version|now|transaction_timestamp|format_type)$/;
-const NO_SUCH_SIGNATURE = /No function matches|does not support the supplied|Could not choose/;
+const NO_SUCH_SIGNATURE =
+  /No function matches|Function with name .* does not exist|syntax error|does not support the supplied|Could not choose/;
+
+const asTexts = { getTypeParser: () => String };
+/** By the OIDs of their types. */
+const families: Readonly<Record<number, string>> = {
+  ...{ 20: 'integer', 21: 'integer', 23: 'integer' },
+  ...{ 700: 'floating', 701: 'floating', 1700: 'numeric' },
+};
 
 const SIGNATURES = `SELECT proname AS name, prokind AS kind, proretset AS "isSet", provariadic <> 0 AS "isVariadic",
     ARRAY(SELECT typname::text FROM unnest(proargtypes) WITH ORDINALITY argument(id, place)
@@ -153,20 +161,21 @@ function refusal(error: unknown): DatabaseError {
   throw error;
 }
 
+/** A number begins with its family, which decides what a division or a rounding of it gives. */
 async function rowOf(client: Client, calls: readonly string[]): Promise<Text[]> {
-  return (
-    (
-      await textRowsOf(client, `SELECT ${calls.map((call, at) => `${call} AS c${at}`).join(', ')}`)
-    )[0] ?? []
-  );
+  const text = `SELECT ${calls.map((call, at) => `${call} AS c${at}`).join(', ')}`;
+  const { rows, fields } = await client.query<Text[]>({ text, rowMode: 'array', types: asTexts });
+  return (rows[0] ?? []).map((value, index) => {
+    const family = families[fields[index]?.dataTypeID ?? 0];
+    return value === null || family === undefined ? value : `${family},${value}`;
+  });
 }
 
 export async function textRowsOf(client: Client, text: string): Promise<Text[][]> {
-  const types = { getTypeParser: () => String };
-  return (await client.query<Text[]>({ text, rowMode: 'array', types })).rows;
+  return (await client.query<Text[]>({ text, rowMode: 'array', types: asTexts })).rows;
 }
 
-/** A number may be a double where PostgreSQL has a `numeric`, or have another scale. */
+/** A number may have other last digits, or another scale. */
 function isSame(answer: Text, wanted: Text): boolean {
   if (answer === wanted || answer === null || wanted === null) return answer === wanted;
   // DuckDB does not write the seconds of a zone's offset, which only times before standard time have.

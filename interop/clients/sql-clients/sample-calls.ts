@@ -20,7 +20,7 @@ const moments = [
 ];
 
 /** A negative constant can mark a call as DuckDB's, so these are in parentheses. Lists of lists are JSON. */
-const valuesByType: Readonly<Record<string, readonly string[]>> = {
+export const valuesByType: Readonly<Record<string, readonly string[]>> = {
   bool: ['true', 'false'],
   int2: cast('int2', '0', '3', '-7'),
   int4: ['0', '1', '2', '3', '12', '255', '(-1)', '(-3)'],
@@ -58,6 +58,7 @@ const valuesByType: Readonly<Record<string, readonly string[]>> = {
     '0 seconds',
     '1 year 2 months 3 days 04:05:06.5',
     '-36 hours',
+    '-1 month -1 day -2 hours',
     '45 days',
     '15 minutes',
   ),
@@ -150,9 +151,11 @@ const parsedTimes = [
 ].map((pair) => texts(...pair));
 
 /** Lists of calls. Within one, each argument has one type. */
-export function callsOf({ name, types, isVariadic }: Signature): string[][] {
+export function callsOf(
+  { name, types, isVariadic }: Signature,
+  written = (values: readonly string[]) => `${name}(${values.join(', ')})`,
+): string[][] {
   const lists = isVariadic ? [types, [...types, ...types.slice(-1)]] : [types];
-  const written = (values: readonly string[]) => `${name}(${values.join(', ')})`;
   if (/^to_(timestamp|date)$/.test(name) && types.length === 2) return [parsedTimes.map(written)];
   return lists.flatMap(concreteTypes).flatMap((concrete) => {
     const pools = concrete.map((type, index) => valuesAt(name, concrete, type, index));

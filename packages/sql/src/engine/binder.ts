@@ -35,6 +35,7 @@ import {
   isSystemTable,
   rewriteForEngine,
 } from '../postgres/catalog/index.ts';
+import { hasHint } from '../postgres/hint.ts';
 import type { Table } from '../scan/table.ts';
 import { catalogSourceOf } from './catalog-source.ts';
 import type { Database } from './database.ts';
@@ -123,10 +124,10 @@ export class Binder {
     const { query, found, edits } = await this.#define(written);
     const expected = await this.#parameterTypes(query, edits, found);
     const constants = parameterEdits(found, this.#task.parameters, expected);
-    const text = query.edited([...edits, ...unique(constants, ({ start }) => start)]);
-    const columns = await this.#prepared(text, columnsOf).catch((error: unknown) => {
-      throw this.#withAdvice(error);
-    });
+    const { text, columns } = await this.#translated(
+      query.edited([...edits, ...unique(constants, ({ start }) => start)]),
+      written,
+    );
     const topics = [...this.#topics.values()];
     return { text: await this.#exact(text, found), columns, parameters: expected, topics };
   }
@@ -162,9 +163,33 @@ export class Binder {
     return { query, found, edits };
   }
 
-  /** The one place where a user's query reaches DuckDB's binder. It checks the very text that is bound. */
-  async #prepared<Result>(text: Text, read: (statement: Prepared) => Result): Promise<Result> {
+  /** The text in DuckDB's dialect, with the columns of its result. */
+  async #translated(given: Text, written: Text): Promise<{ text: Text; columns: Column[] }> {
+    let text = given;
+    try {
+      if (hasHint(written.value)) {
+        const { inDuckDbDialect } = await import('./dialect/translation.ts');
+        await this.#check(given);
+        text = await inDuckDbDialect(this.#database, given);
+      }
+      return { text, columns: await this.#prepared(text, columnsOf) };
+    } catch (error) {
+      // Only an error in the user's own words has a position.
+      const own =
+        text === given
+          ? error
+          : await this.#prepared(given, () => error).catch((found: unknown) => found);
+      throw this.#withAdvice(own);
+    }
+  }
+
+  /** Comes before a text of a user reaches DuckDB's binder. */
+  async #check(text: Text): Promise<void> {
     checkReferences(text, await referencesOf(this.#database, text), this.#defined);
+  }
+
+  async #prepared<Result>(text: Text, read: (statement: Prepared) => Result): Promise<Result> {
+    await this.#check(text);
     const statement = await this.#database.prepare(text);
     try {
       return read(statement);
@@ -277,10 +302,7 @@ export class Binder {
     this.#scope = scope;
     const { query, found, edits } = await this.#define(written);
     this.#scope = outer;
-    const text = query.edited(edits);
-    const columns = await this.#prepared(text, columnsOf).catch((error: unknown) => {
-      throw this.#withAdvice(error);
-    });
+    const { text, columns } = await this.#translated(query.edited(edits), written);
     // Not in `SCHEMA`, where DuckDB would first look for its names among the scans beneath the masks.
     const own = quotedName(`view ${this.#plainViews.size}`);
     const named = withNames(columns, columnNames);

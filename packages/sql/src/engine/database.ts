@@ -54,7 +54,7 @@ export class Database implements Disposable {
       autoinstall_known_extensions: 'false',
       autoload_known_extensions: 'false',
       allow_persistent_secrets: 'false',
-      // A scan has one thread anyway, and with more, the thread that runs the query spins while it waits.
+      // With more, the thread that runs the query spins while it waits. `threads.ts` says when they pay.
       threads: '1',
       // The plan that narrows the fetches is made for empty tables, and must not make use of that.
       disabled_optimizers: 'statistics_propagation,late_materialization,row_group_pruner',
@@ -84,6 +84,7 @@ export class Database implements Disposable {
       SET max_temp_directory_size = '${limits.spillBytesMax} bytes';
       SET delim_join_as_cte = false;
       SET enable_external_access = false;
+      SET allowed_configs = ['threads'];
       SET lock_configuration = true`);
   }
 

@@ -13,6 +13,7 @@ import { TopicSource } from '../scan/topic-source.ts';
 import { type BoundQuery, type BoundTopic, ROWS_SUFFIX, SCHEMA } from './binder.ts';
 import type { Database } from './database.ts';
 import type { LookUp, Task } from './messages.ts';
+import { threadCountFor } from './threads.ts';
 import { warningsAbout } from './warnings.ts';
 
 interface TopicRead extends BoundTopic {
@@ -37,6 +38,7 @@ export class Reads implements Disposable {
   readonly #parts: Parts;
   readonly #reads: TopicRead[] = [];
   readonly #viewLines: string[] = [];
+  #threadCount = 1;
 
   constructor(parts: Parts) {
     this.#parts = parts;
@@ -57,7 +59,8 @@ export class Reads implements Disposable {
     // So that `now()` has one value in the plan and in the query.
     await database.run('BEGIN');
     const plan = await database.serializedText('json_serialize_plan(?, optimize := true)', text);
-    const planned = plannedReads(JSON.parse(plan));
+    const parsed: unknown = JSON.parse(plan);
+    const planned = plannedReads(parsed);
     for (const topic of topics) {
       const own = planned?.filter(({ table }) => table === topic.name) ?? [];
       if (!topic.hasRowsTable) await this.#scan(topic, own, task);
@@ -68,6 +71,8 @@ export class Reads implements Disposable {
         await this.#replace(topic.name + ROWS_SUFFIX, rows);
       } else if (own.length > 0) await this.#scan(topic, own, task);
     }
+    this.#threadCount = threadCountFor(parsed, this.#sum('offsetCountMax'), task.limits);
+    if (this.#threadCount > 1) await database.run(`SET threads = ${this.#threadCount}`);
   }
 
   /** For `EXPLAIN`. */
@@ -93,7 +98,9 @@ export class Reads implements Disposable {
         `  columns: ${origins[table.source]}${table.declaredColumns.length > 0 ? ', and declared' : ''}`,
       ];
     });
-    return [...this.#viewLines, ...scans];
+    const threads =
+      this.#threadCount > 1 ? [`Joins and groupings: ${this.#threadCount} threads`] : [];
+    return [...this.#viewLines, ...scans, ...threads];
   }
 
   async summary(rowCount: number): Promise<Summary> {

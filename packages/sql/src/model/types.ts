@@ -28,6 +28,9 @@ export {
  */
 export type Cell = null | boolean | number | string | readonly Cell[];
 
+/** Stands for PostgreSQL's `numeric` where a result has no fixed number of decimal places, as a quotient does. */
+export const numericType = { kind: 'decimal', precision: 38, scale: 20 } as const;
+
 export function quotedText(text: string): string {
   return `'${text.replaceAll("'", "''")}'`;
 }

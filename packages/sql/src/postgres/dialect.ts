@@ -2,62 +2,43 @@
 import type { Session, StatementOptions } from '../model/session.ts';
 import { SqlError } from '../model/sql-error.ts';
 import type { Column, SqlType } from '../model/types.ts';
-import { type IndexEdit, qualifyingEdits } from './functions/index.ts';
-import { operatorEdits } from './functions/operators.ts';
-import { orderingEdits } from './functions/ordering.ts';
-import { quantifierEdits } from './functions/quantifiers.ts';
-import { type SettingValues, settingValue } from './settings.ts';
+import { hintPlace, withHint } from './hint.ts';
+import { settingValue } from './settings.ts';
 import { oidType } from './values/types.ts';
 
 export type StatementRunner = Pick<Session, 'describe' | 'run'>;
 
-/** The text itself is changed, so that a view which is stored with it means the same to every client. */
 export function inPostgresDialect(session: StatementRunner): StatementRunner {
   return {
     async describe(statement, options) {
-      const found = await edited(statement, options, (text) => session.describe(text, options));
+      const found = await hinted(statement, options, (text) => session.describe(text, options));
       const typeOf = typesFor(statement);
       const parameters = found.parameters.map((type) => type && typeOf(type));
       return { parameters, columns: columnsFor(statement, found.columns) };
     },
     async run(statement, options) {
-      const result = await edited(statement, options, (text) => session.run(text, options));
+      const result = await hinted(statement, options, (text) => session.run(text, options));
       return { ...result, columns: columnsFor(statement, result.columns) };
     },
   };
 }
 
 /** The position of an error is that in `statement`. */
-async function edited<Result>(
+async function hinted<Result>(
   statement: string,
   options: StatementOptions | undefined,
   use: (text: string) => Promise<Result>,
 ): Promise<Result> {
-  const edits = editsFor(statement, options?.connection?.settings ?? new Map());
-  const parts = edits.map(
-    ({ start, text }, at) => statement.slice(edits[at - 1]?.end ?? 0, start) + text,
-  );
+  const dialect = settingValue(options?.connection?.settings ?? new Map(), 'dialect');
+  const text = dialect === 'postgres' ? withHint(statement) : statement;
   try {
-    return await use(parts.join('') + statement.slice(edits.at(-1)?.end ?? 0));
+    return await use(text);
   } catch (error) {
-    if (!(error instanceof SqlError) || error.position === undefined) throw error;
-    let { position } = error;
-    for (const { start, end, text } of edits)
-      if (position > start) position = Math.max(start, position + end - start - text.length);
+    const place = hintPlace(statement) ?? Infinity;
+    if (!(error instanceof SqlError) || (error.position ?? 0) <= place) throw error;
+    const position = Math.max(place, (error.position ?? 0) + statement.length - text.length);
     throw new SqlError(error.code, error.message, position);
   }
-}
-
-function editsFor(statement: string, settings: SettingValues): IndexEdit[] {
-  if (settingValue(settings, 'function_dialect') === 'duckdb') return [];
-  const hasOperators = settingValue(settings, 'search_path') === 'pg_catalog';
-  const edits = [
-    ...orderingEdits(statement),
-    ...quantifierEdits(statement),
-    ...qualifyingEdits(statement),
-    ...(hasOperators ? operatorEdits(statement) : []),
-  ];
-  return edits.sort((a, b) => a.start - b.start);
 }
 
 function columnsFor(statement: string, columns: readonly Column[]): Column[] {

@@ -45,7 +45,7 @@ const ownSettings: readonly Setting[] = [
     parse: (text) => (durationMsOf(text) === undefined ? undefined : text),
   },
   oneOf('bad_records', 'fail', 'skip'),
-  oneOf('function_dialect', 'postgres', 'duckdb'),
+  oneOf('dialect', 'postgres', 'duckdb'),
   oneOf('client_min_messages', 'notice', 'warning', 'error', 'log', 'debug1'),
   ...['default_transaction_read_only', 'transaction_read_only'].map((name) => ({
     name,

@@ -1,4 +1,5 @@
 /** Offers the records of one topic to DuckDB as a table function, and counts what was read. */
+import { availableParallelism } from 'node:os';
 import { type DuckDBDataChunk, DuckDBTableFunction } from '@duckdb/node-api';
 import duckdb from '@duckdb/node-bindings';
 import { offsetCount, scanColumns } from '@odradek/records';
@@ -54,6 +55,8 @@ export class TopicSource {
         const columns = info.getColumnIndexes().flatMap((index) => all[index] ?? []);
         // DuckDB initializes scans long before it reads them, and may never read one.
         let scan: Scan | undefined;
+        // The calls for chunks all run on this thread, but each caller then works on its own.
+        info.setMaxThreads(availableParallelism());
         info.setInitData({ scan: () => (scan ??= this.#start({ ...this.request, columns })) });
       },
       mainFunction: (info, output) => {

@@ -4,6 +4,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { isLongRun } from '@odradek/world/testing/run-length';
 import { SqlError } from '../model/sql-error.ts';
+import { hasHint, withHint } from '../postgres/hint.ts';
 import { testCluster } from '../testing/test-cluster.ts';
 import { cellWriter } from './expressions/cells.ts';
 import { planLines, planWarnings } from './plan/explain.ts';
@@ -27,7 +28,8 @@ test(`${caseCount} random views equal their queries`, async (t) => {
   const counts = { withRows: 0, withLate: 0, waiting: 0, forgetting: 0, lean: 0 };
   for (let seed = firstSeed; seed < firstSeed + caseCount; seed++) {
     const dice = new Dice(seed);
-    const query = randomQuery(dice, END_MS);
+    const written = randomQuery(dice, END_MS);
+    const query = seed % 2 === 0 ? { ...written, text: withHint(written.text) } : written;
     const records = randomRecords(dice, dice.pick([0, 20, 60, 60, 120, 120, 120, 160, 160, 300]));
     try {
       for (const kind of await check(oracle, query, records, dice)) counts[kind]++;
@@ -55,8 +57,9 @@ async function check(oracle: Oracle, query: TestQuery, records: readonly TestRec
       late.has(`${topic} ${partition} ${offset}`);
     assert.equal(late.size, view.rejections.length, 'no record is rejected twice');
     for (const record of produced.filter(isLate)) checkLate(plan, record, produced);
+    const reference = referenceOf(query, view.latestMs);
     const expected = await oracle.answer(
-      referenceOf(query, view.latestMs),
+      hasHint(query.text) ? withHint(reference) : reference,
       timeZone,
       produced.filter((each) => !isLate(each)),
     );

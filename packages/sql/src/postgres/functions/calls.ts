@@ -163,18 +163,3 @@ function constantOf([first, ...rest]: readonly Token[]): string | undefined {
   const isPlain = /^(::(text|varchar))?$/i.test(rest.map(({ text }) => text).join(''));
   return first?.kind === 'text' && isPlain ? new TokenReader(first.text).value() : undefined;
 }
-
-/** The first such word that is not within further parentheses, or the end. */
-export function firstOutside(words: readonly string[], from: number, wanted: RegExp): number {
-  let depth = 0;
-  for (const [at, word] of words.entries().drop(from)) {
-    if (depth === 0 && wanted.test(word)) return at;
-    if (word === '(') depth++;
-    if (word === ')') depth--;
-  }
-  return words.length;
-}
-
-export function insertion(at: number, text: string): IndexEdit {
-  return { start: at, end: at, text };
-}

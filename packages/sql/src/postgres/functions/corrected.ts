@@ -32,7 +32,7 @@ export const corrected: Readonly<Record<string, Definition>> = {
   },
   cardinality: taking(
     1,
-    `cardinality(CASE WHEN regexp_matches(typeof(a1), '\\]\\[\\d*\\]$') THEN ${failure(dimensionsText('cardinality'))} ELSE a1 END)`,
+    `cardinality(CASE WHEN regexp_matches(typeof(a1), '\\]\\[\\d*\\]$') THEN ${failure(dimensionsText('cardinality'))} ELSE a1 END)::INTEGER`,
   ),
   concat: joining,
   concat_ws: joining,
@@ -41,6 +41,7 @@ export const corrected: Readonly<Record<string, Definition>> = {
   date_part: datePart,
   date_trunc: dateTrunc,
   generate_series: (call) => (call.isSelectItem ? `unnest(${plain(call)})` : undefined),
+  json_array_length: taking(1, 'json_array_length(a1)::INTEGER'),
   json_build_object: jsonObject,
   json_extract_path: jsonPath,
   json_extract_path_text: jsonPath,
@@ -91,13 +92,6 @@ export const corrected: Readonly<Record<string, Definition>> = {
   ),
   substr: substring,
   substring,
-  timezone({ arguments: [zone] }) {
-    if (!/^([CEMW]ET|[a-z]*[+-]\d.*)$/i.test(zone?.text ?? '')) return undefined;
-    throw new SqlError(
-      sqlStates.notSupported,
-      `PostgreSQL and DuckDB read the time zone ${zone?.text} differently. Use a name such as Europe/Prague.`,
-    );
-  },
   to_hex: taking(
     1,
     "lower(CASE WHEN typeof(a1) = 'INTEGER' THEN right(to_hex(a1), 8) ELSE to_hex(a1) END)",
@@ -131,19 +125,25 @@ function withoutNaN({ name, arguments: { length }, filter }: Call): string | und
   return `nullif(${name}(${first}, a2)::DOUBLE, 'NaN'::DOUBLE)`;
 }
 
-function datePart({ arguments: [unit, ...others] }: Call): string | undefined {
+/** `extract` gives a `numeric` and `date_part` a double, so a division of either has a fraction. */
+function datePart({ arguments: [unit, ...others], separators }: Call): string | undefined {
   if (unit === undefined || others.length !== 1 || unit.tokens[0]?.text === '[') return undefined;
-  const micros = "date_part('microseconds', a2)::DOUBLE";
+  const micros = "date_part('microseconds', a2)";
   const units = [
-    [/^(s|secs?|seconds?)$/i, `${micros} / 1000000`],
-    [/^(ms|msecs?|mseconds?|milliseconds?)$/i, `${micros} / 1000`],
+    [/^(s|secs?|seconds?)$/i, `(${micros} * 0.000001)`],
+    [/^(ms|msecs?|mseconds?|milliseconds?)$/i, `(${micros} * 0.001)`],
   ] as const;
   const { text } = unit;
-  if (text !== undefined) return units.find(([names]) => names.test(text))?.[1];
-  const cases = units.map(
-    ([names, value]) => `WHEN regexp_matches(a1, '(?i)${names.source}') THEN ${value}`,
-  );
-  return `CASE ${cases.join(' ')} ELSE date_part(a1, a2) END`;
+  if (text === undefined) {
+    const cases = units.map(
+      ([names, value]) => `WHEN regexp_matches(a1, '(?i)${names.source}') THEN ${value}::DOUBLE`,
+    );
+    return `CASE ${cases.join(' ')} ELSE date_part(a1, a2)::DOUBLE END`;
+  }
+  const fraction = units.find(([names]) => names.test(text))?.[1];
+  const value = fraction ?? 'date_part(a1, a2)';
+  if (separators.length === 0 || /^j/i.test(text)) return `${value}::DOUBLE`;
+  return fraction ?? `${value}::${/^epoch$/i.test(text) ? 'DECIMAL(38, 6)' : 'HUGEINT'}`;
 }
 
 /** Centuries begin with the year 1. */

@@ -40,27 +40,26 @@ async function answer(statement: string, parameters: Parameter[] = []) {
 
 test('a call that only makes sense in DuckDB, or means the same in both, is unchanged', async () => {
   for (const statement of [
-    "SELECT format('{} %', a), 7/2, substr(a, -4), substr(a, 2, n), round(a, 2), a.round(), 'round(a)'",
+    "SELECT format('{} %', a), substr(a, -4), substr(a, 2, n), round(a, 2), a.round(), 'round(a)'",
     "SELECT json_extract_path(a, '$.b'), unnest(generate_series(1, 3)), concat(*COLUMNS(*)), concat('a', lower(b))",
-    "SELECT date_trunc('day', t), extract(hour FROM t), regexp_matches(a, 'b') OR c FROM generate_series(1, 2)",
+    "SELECT date_trunc('day', t), regexp_matches(a, 'b') OR c, a ->> 'b' FROM generate_series(1, 2)",
     "FROM t WHERE f(a, regexp_matches(a, 'b')) ORDER BY 1, regexp_matches(a, 'b')",
     'CREATE TABLE round (a INTEGER)',
     'INSERT INTO concat (a, b) VALUES (1, 2)',
-  ]) {
-    assert.equal(await sent(statement), statement);
-    assert.deepEqual(macrosFor(statement, []).edits, []);
-  }
+  ])
+    assert.deepEqual(macrosFor(await sent(statement), []).edits, []);
 });
 
 test("only PostgreSQL's protocol changes a function that both have, and the text then says so", async () => {
   const statement =
-    "SELECT round(2.5::DOUBLE), to_hex(255), extract(second FROM TIME '00:00:01.5')";
-  const qualified = await sent(statement);
-  assert.equal(qualified.match(/pg_catalog\./g)?.length, 3);
-  assert.equal(await sent(qualified), qualified);
-  assert.equal(await sent(statement, { function_dialect: 'duckdb' }), statement);
+    "SELECT round(2.5::DOUBLE), to_hex(255), date_part('second', TIME '00:00:01.5')";
+  const hinted = await sent(statement);
+  assert.equal(hinted, statement.replace('SELECT', 'SELECT /*+ postgres */'));
+  assert.equal(await sent(hinted), hinted);
+  assert.equal(await sent(statement, { dialect: 'duckdb' }), statement);
   assert.deepEqual(await answer(statement), [3, 'FF', '1']);
-  assert.deepEqual(await answer(qualified), [2, 'ff', 1.5]);
+  assert.deepEqual(await answer(hinted), [2, 'ff', 1.5]);
+  assert.deepEqual(await answer('SELECT pg_catalog.to_hex(255), to_hex(255)'), ['ff', 'FF']);
   const wrong = 'SELECT round(a), to_hex(mistake)';
   await assert.rejects(sent(wrong), { position: wrong.indexOf('mistake') });
 });
@@ -76,28 +75,16 @@ test('every statement has the functions that DuckDB lacks', async () => {
     assert.throws(() => macrosFor(`SELECT ${call}`, []), { name: 'SqlError', position: 7 }, call);
 });
 
-test("a session that searches only pg_catalog has PostgreSQL's division and LIKE", async () => {
-  const statement =
-    "SELECT (7 / 2), (7 // 2), (7.0 / 2), ('ab' ~~ 'a\\_'::text), ('A_' !~~* ('a\\_')) /* / */";
-  assert.deepEqual(await answer(await sent(statement, { search_path: 'pg_catalog' })), [
-    3,
-    3,
-    3.5,
-    false,
-    false,
-  ]);
-});
-
 test('any sequence of words is rewritten or refused', async () => {
   const word = fc.constantFrom(
     ...`select pg_catalog . ( ( ( ) ) ) , , [ ] extract substring to_char format concat round regexp_replace
-    json_extract_path from for second 'a' '%s' '9' $1 1 - * ' / ~~`.split(/\s+/),
+    json_extract_path from for second 'a' '%s' '9' $1 1 - * ' / ->`.split(/\s+/),
   );
   const property = fc.asyncProperty(
     fc.array(word, { maxLength: 12, size: 'max' }),
     async (words) => {
       try {
-        macrosFor(await sent(words.join(' '), { search_path: 'pg_catalog' }), []);
+        macrosFor(await sent(words.join(' ')), []);
       } catch (error) {
         assert.ok(error instanceof SqlError, String(error));
       }

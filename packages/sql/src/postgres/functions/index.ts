@@ -1,28 +1,22 @@
 /**
- * PostgreSQL's functions in DuckDB's dialect, as decision 0068 describes. `pg_catalog.f(…)` is always
- * PostgreSQL's function, and becomes a macro that is made for that call.
+ * PostgreSQL's functions in DuckDB's dialect, as decision 0068 describes. A call that means
+ * PostgreSQL's function becomes a macro that is made for that call.
  */
 import { createHash } from 'node:crypto';
 import type { Parameter } from '../../model/session.ts';
 import { SqlError } from '../../model/sql-error.ts';
-import { tokensOf } from '../../model/statements.ts';
+import { type Token, tokensOf } from '../../model/statements.ts';
 import { quotedText } from '../../model/types.ts';
+import { hasHint } from '../hint.ts';
 import { added } from './added.ts';
 import { type Call, callsIn, type Definition, type IndexEdit, parametersOf } from './calls.ts';
 import { corrected, correctedAggregates } from './corrected.ts';
 
-export type { IndexEdit } from './calls.ts';
-
 export const addedFunctions: readonly string[] = Object.keys(added);
 
+/** Stands for `->`, which binds more loosely than `AND` in DuckDB. This operator binds as that one does in PostgreSQL. */
+export const ARROW = '~>';
 const macroName = /"(\w+) [\da-f]{16}"\(/g;
-
-/** Writes `pg_catalog.` before each call whose answer that changes. */
-export function qualifyingEdits(statement: string): IndexEdit[] {
-  return callsIn(tokensOf(statement), (name) => Object.hasOwn(corrected, name))
-    .filter((call) => !call.isQualified && isCorrected(call))
-    .map(({ start }) => ({ start, end: start, text: 'pg_catalog.' }));
-}
 
 /** The statements that define macros, and the edits that make the statement call them. */
 export function macrosFor(
@@ -34,10 +28,12 @@ export function macrosFor(
   const edits: IndexEdit[] = [];
   const replace = ({ start, end }: { start: number; end: number }, text: string): void =>
     void edits.push({ start, end, text });
-  for (const call of callsIn(tokensOf(statement), isWanted)) {
-    const macro = macroFor(call, parameters);
+  const isHinted = hasHint(statement);
+  const tokens = tokensOf(statement);
+  for (const call of callsIn(tokens, isWanted)) {
+    const macro = macroFor(call, parameters, isHinted || call.isQualified);
     if (macro === undefined) continue;
-    const name = `"${call.name} ${createHash('sha256').update(macro).digest('hex').slice(0, 16)}"`;
+    const name = `"${macroNameOf(call.name, macro)}"`;
     macros.add(`CREATE OR REPLACE TEMP MACRO ${name}${macro}`);
     replace(call, name);
     for (const separator of call.separators) replace(separator, ',');
@@ -47,30 +43,41 @@ export function macrosFor(
     if (first?.text !== undefined && first.tokens[0]?.kind === 'word')
       replace(first.tokens[0], quotedText(first.text));
   }
+  for (const arrow of isHinted ? arrowsIn(tokens) : []) {
+    macros.add(`CREATE OR REPLACE TEMP MACRO "${ARROW}"(a1, a2) AS json_extract(a1, a2)`);
+    replace(arrow, ARROW);
+  }
   return { edits, macros: [...macros] };
+}
+
+/** Equal calls get the same name, by which `GROUP BY` recognizes them. */
+export function macroNameOf(word: string, definition: string): string {
+  return `${word} ${createHash('sha256').update(definition).digest('hex').slice(0, 16)}`;
 }
 
 /** DuckDB names a column after its expression. */
 export function withoutMacroNames(text: string): string {
-  return text.replace(macroName, '$1(');
+  return text.replace(macroName, '$1(').replaceAll(` ${ARROW} `, ' -> ');
 }
 
-function isCorrected(call: Call): boolean {
-  try {
-    return corrected[call.name]?.(call) !== undefined;
-  } catch (error) {
-    // The engine reports it, with its place.
-    if (error instanceof SqlError) return true;
-    throw error;
-  }
+function arrowsIn(tokens: readonly Token[]): { start: number; end: number }[] {
+  return tokens.flatMap(({ text, start, end }, at) => {
+    const [before, next, after] = [tokens[at - 1], tokens[at + 1], tokens[at + 2]];
+    const isArrow = text === '-' && next?.text === '>' && next.start === end;
+    return isArrow && after?.text !== '>' && before?.text !== '<' ? { start, end: next.end } : [];
+  });
 }
 
 /** What follows the name in `CREATE MACRO`. */
-function macroFor(call: Call, parameters: readonly Parameter[]): string | undefined {
+function macroFor(
+  call: Call,
+  parameters: readonly Parameter[],
+  isCorrected: boolean,
+): string | undefined {
   const known = withValues(call, parameters);
   let body: ReturnType<Definition>;
   try {
-    body = call.isQualified ? corrected[call.name]?.(known) : undefined;
+    body = isCorrected ? corrected[call.name]?.(known) : undefined;
     body ??= added[call.name]?.(known);
   } catch (error) {
     throw error instanceof SqlError ? new SqlError(error.code, error.message, call.start) : error;

@@ -1,4 +1,4 @@
-/** `regexp_replace` and `regexp_split_to_array` by RE2, for the patterns with which that gives PostgreSQL's answer. */
+/** `~`, `regexp_replace` and `regexp_split_to_array` by RE2, for the patterns with which that gives PostgreSQL's answer. */
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import { quotedText } from '../../model/types.ts';
 import type { Call } from './calls.ts';
@@ -44,6 +44,35 @@ export function splitting(call: Call): string | undefined {
   if (pattern.text !== undefined) return body;
   return `CASE WHEN a2 <> '' AND regexp_matches('', a2) THEN ${failure('A pattern to split at must not match the empty text.')}
     WHEN a2 IS NOT NULL THEN ${body} END`;
+}
+
+/**
+ * For a test whether a pattern matches at all, where it makes no difference which match is found. Without
+ * `text`, the pattern is `a2`. `undefined` if it is DuckDB's.
+ */
+export function searchPattern(
+  name: string,
+  text: string | undefined,
+  { ignoresCase }: { ignoresCase: boolean },
+): string | undefined {
+  const modes = `(?s${ignoresCase ? 'i' : ''})`;
+  if (text === undefined) {
+    const other = failure(
+      `A pattern of ${name} with \\b, \\B or \\s must be a constant or a parameter.`,
+    );
+    return `CASE WHEN regexp_matches(a2, '\\\\[bBs]|\\[\\[[.=]') THEN ${other} ELSE '${modes}' || a2 END`;
+  }
+  if (isOwn(text)) return undefined;
+  const [start = '', own = ''] = /^\(\?([ims]+)\)/.exec(text) ?? [];
+  const isByLines = own.lastIndexOf('m') > own.lastIndexOf('s');
+  try {
+    const { source } = readPattern(text.slice(start.length), { isByLines });
+    return quotedText(
+      `${modes}${isByLines ? '(?m)' : ''}${own.includes('i') ? '(?i)' : ''}${source}`,
+    );
+  } catch (error) {
+    throw error instanceof PatternError ? refusal({ name }, error.message) : error;
+  }
 }
 
 /** The flag l is DuckDB's, for a literal text. */
@@ -110,7 +139,7 @@ function rewriteOf(replacement: string, groupCount: number): string {
   });
 }
 
-function refusal({ name }: Call, reason: string): SqlError {
+function refusal({ name }: Pick<Call, 'name'>, reason: string): SqlError {
   return new SqlError(
     sqlStates.notSupported,
     `${name} may not match this pattern as PostgreSQL does, since ${reason}. ${DUCKDB_ADVICE}`,

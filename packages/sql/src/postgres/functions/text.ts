@@ -1,6 +1,6 @@
 /** Values as PostgreSQL writes them, and its `format`. Spec: PostgreSQL's manual, "String Functions". */
 import { SqlError, sqlStates } from '../../model/sql-error.ts';
-import { quotedText } from '../../model/types.ts';
+import { numericType, quotedText, typeText } from '../../model/types.ts';
 import { quotedIdentifier, quotedLiteral } from '../catalog/functions.ts';
 import type { Call } from './calls.ts';
 
@@ -8,7 +8,7 @@ import type { Call } from './calls.ts';
 const textFunctions = /^(concat|concat_ws|format|to_char|upper|lower|substr|substring|replace)$/i;
 const WIDTH_MAX = 10_000;
 
-export const DUCKDB_ADVICE = "SET function_dialect = duckdb gives DuckDB's answer.";
+export const DUCKDB_ADVICE = "SET dialect = duckdb gives DuckDB's answer.";
 
 /** An expression that fails when it is computed. */
 export function failure(message: string): string {
@@ -33,15 +33,33 @@ export function textOf(call: Call, index: number): string {
   const value = `a${index + 1}`;
   if (isText(call, index)) return value;
   const text = `${value}::VARCHAR`;
-  // PostgreSQL writes an exponent from 16 digits on, and DuckDB from 17.
-  const exponent = `regexp_replace(${text}, '^(-?\\d)(\\d{15})\\.(\\d)$', '\\1.\\2\\3e+15')`;
-  const number = `replace(replace(regexp_replace(${exponent}, '\\.0$|\\.?0*(e)', '\\1'), 'inf', 'Infinity'), 'nan', 'NaN')`;
   return `CASE WHEN typeof(${value}) = 'BOOLEAN' THEN left(${text}, 1)
-    WHEN typeof(${value}) IN ('DOUBLE', 'FLOAT') THEN ${number}
-    WHEN typeof(${value}) = 'INTERVAL' THEN replace(${text}, 'month', 'mon')
+    WHEN typeof(${value}) = 'DOUBLE' THEN ${floatingText(value, 'double')}
+    WHEN typeof(${value}) = 'FLOAT' THEN ${floatingText(value, 'float')}
+    WHEN typeof(${value}) = 'INTERVAL' THEN ${intervalText(value)}
+    WHEN typeof(${value}) = '${typeText(numericType)}' THEN ${numericText(value)}
     WHEN typeof(${value}) = 'BLOB' OR ends_with(typeof(${value}), ']')
       THEN ${failure(`${call.name} cannot write a list or bytes as PostgreSQL does. Use array_to_string, list_concat or encode.`)}
     ELSE ${text} END`;
+}
+
+/** DuckDB writes an exponent from 17 digits on, and PostgreSQL from 16, or from 7 for a `real`. */
+export function floatingText(value: string, kind: 'float' | 'double'): string {
+  let text = `${value}::VARCHAR`;
+  for (let exponent = kind === 'float' ? 6 : 15; exponent <= 15; exponent++)
+    text = `regexp_replace(${text}, '^(-?\\d)(\\d{${exponent}})\\.(\\d+)$', '\\1.\\2\\3e+${String(exponent).padStart(2, '0')}')`;
+  return `replace(replace(regexp_replace(${text}, '\\.0$|\\.?0*(e)', '\\1'), 'inf', 'Infinity'), 'nan', 'NaN')`;
+}
+
+/** PostgreSQL writes the sign of a positive part that follows a negative one, and -1 in the plural. */
+export function intervalText(value: string): string {
+  const plural = `regexp_replace(replace(${value}::VARCHAR, 'month', 'mon'), '(-1 (?:year|mon|day))\\b', '\\1s', 'g')`;
+  return `regexp_replace(${plural}, '(-\\d+ \\w+ )(\\d)', '\\1+\\2', 'g')`;
+}
+
+/** Without the zeros that only its type has. */
+export function numericText(value: string): string {
+  return `rtrim(rtrim(${value}::VARCHAR, '0'), '.')`;
 }
 
 /** A template with `{}` is DuckDB's. */

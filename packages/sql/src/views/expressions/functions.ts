@@ -8,6 +8,7 @@ import { lambdaFunctions } from './functions/lambdas.ts';
 import { listAggregateFunctions } from './functions/list-aggregates.ts';
 import { mathFunctions } from './functions/math.ts';
 import { nestedFunctions } from './functions/nested.ts';
+import { numericFunctions } from './functions/numeric.ts';
 import { patternFunctions } from './functions/patterns.ts';
 import { textFunctions } from './functions/text.ts';
 import { timeArithmeticFunctions } from './functions/time-arithmetic.ts';
@@ -34,7 +35,8 @@ const subjects: Readonly<Record<string, readonly Functions[]>> = {
 };
 
 export function overloadsOf(name: string): Overload[] {
-  return Object.values(subjects)
+  // Users do not call those of `numeric` by name, so no subject lists them.
+  return [...Object.values(subjects), numericFunctions]
     .flat()
     .flatMap((functions) => (Object.hasOwn(functions, name) ? (functions[name] ?? []) : []));
 }
