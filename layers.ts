@@ -384,6 +384,11 @@ export const layers: Readonly<Record<string, Layer>> = {
     imports: packages('client', 'wire', 'world'),
     class: 'deterministic',
   },
+  'packages/client/src/jobs': {
+    purpose: 'Background jobs on share groups and delayed delivery.',
+    imports: packages('client', 'wire', 'world'),
+    class: 'deterministic',
+  },
   'packages/client/src/credentials': {
     purpose: 'Reads key stores, JAAS logins and tokens, for clients and nodes.',
     imports: packages('client', 'world', 'world/src/text'),
@@ -562,6 +567,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/console': {
     purpose: 'The web console: pages, and the server that answers them as a client of the cluster.',
     imports: packages(
+      'client/src/jobs',
       'client/src/node',
       'client/src/schema-registry',
       'machines',
@@ -685,6 +691,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'broker',
         'client',
         'client/src/connection.ts',
+        'client/src/jobs',
         'client/src/node',
         'client/src/properties',
         'client/src/schema-registry',
@@ -728,6 +735,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'broker/src/tier',
         'client',
         'client/src/compacted-topic',
+        'client/src/jobs',
         'monitoring',
         'operations',
         'streams',
@@ -791,6 +799,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'broker',
         'client',
         'client/src/connection.ts',
+        'client/src/jobs',
         'client/src/node',
         'client/src/schema-registry',
         'schema-registry',

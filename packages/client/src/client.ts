@@ -25,11 +25,12 @@ import { typedRecords } from './serdes/typed-records.ts';
 import { type ShareDeserializers, typedShareRecords } from './serdes/typed-share-records.ts';
 import type { ShareConsumerOptions } from './share-consumer/options.ts';
 import { ShareConsumer } from './share-consumer/share-consumer.ts';
-import type { WaitOptions } from './waiting/abort.ts';
+import { orAborted, type WaitOptions } from './waiting/abort.ts';
 
 export class Client {
   readonly #world: World;
   readonly #cluster: Cluster;
+  readonly #firstToClose = new Set<(options: WaitOptions) => Promise<void>>();
 
   constructor(world: World, options: ClientOptions) {
     this.#world = world;
@@ -41,6 +42,11 @@ export class Client {
 
   get clientId(): string {
     return this.#cluster.settings.clientId;
+  }
+
+  /** The clock, the random numbers and the log of this client, for libraries that build on it. */
+  get world(): World {
+    return this.#world;
   }
 
   /** Sends records. With serdes for `key` and `value`, it accepts their types. */
@@ -115,11 +121,26 @@ export class Client {
   }
 
   /**
+   * Has `close` wait for this task while producers and consumers still work. Returns a function that
+   * withdraws the task.
+   */
+  closeFirst(task: (options: WaitOptions) => Promise<void>): () => void {
+    this.#firstToClose.add(task);
+    return () => void this.#firstToClose.delete(task);
+  }
+
+  /**
    * Closes everything that this client created, and its connections. If the signal is aborted, it
    * does so immediately.
    */
   async close(options: WaitOptions = {}): Promise<void> {
     shapes.check(options, shapes.waitOptions, 'options');
+    const { signal } = options;
+    if (this.#firstToClose.size > 0) {
+      const tasks = Promise.allSettled([...this.#firstToClose].map((task) => task({ signal })));
+      // After an abort, the rest is closed without waiting for them.
+      await orAborted(tasks, signal).catch(() => undefined);
+    }
     const users = [...this.#cluster.users];
     try {
       await Promise.all(users.map((user) => user.close(options)));

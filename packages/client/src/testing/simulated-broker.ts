@@ -11,6 +11,8 @@ export interface BrokerContext {
   readonly world: SimulatedWorld;
   /** Kills the broker's process and starts it again after `offMs`. */
   restart(offMs: number): Promise<void>;
+  /** A further machine, for a client that is killed. */
+  readonly machine: Simulation['machine'];
 }
 
 interface ClusterContext {
@@ -18,6 +20,7 @@ interface ClusterContext {
   readonly world: SimulatedWorld;
   /** Kills the process of a broker, and starts it again after `offMs`. */
   restart(id: number, offMs: number): Promise<void>;
+  readonly machine: BrokerContext['machine'];
 }
 
 interface PlayOptions {
@@ -33,7 +36,7 @@ export function playWithBroker<T>(
 ): Promise<T> {
   const settings = { 'controller.quorum.bootstrap.servers': 'node:9093', ...options.settings };
   return play(['node'], { ...options, settings }, (cluster) =>
-    script({ world: cluster.world, restart: (offMs) => cluster.restart(1, offMs) }),
+    script({ ...cluster, restart: (offMs) => cluster.restart(1, offMs) }),
   );
 }
 
@@ -83,6 +86,7 @@ async function play<T>(
     const world = client.boot();
     return script({
       world,
+      machine: (name) => simulation.machine(name),
       restart: async (id, offMs) => {
         const node = nodes[id - 1];
         if (node === undefined) throw new RangeError(`no broker ${id}`);

@@ -1,0 +1,272 @@
+/** Queues and workers against a broker in simulated time. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import * as z from 'zod';
+import { Client } from '../client.ts';
+import { BOOTSTRAP, type BrokerContext, playWithBroker } from '../testing/simulated-broker.ts';
+import {
+  type FailedJob,
+  type JobAbortedError,
+  listQueues,
+  PermanentError,
+  Queue,
+} from './index.ts';
+
+interface Scene extends BrokerContext {
+  readonly client: Client;
+  readonly queue: Queue<number>;
+  readonly sleep: (delayMs: number) => Promise<void>;
+  readonly until: (isSo: () => boolean | Promise<boolean>) => Promise<void>;
+  readonly failed: () => Promise<FailedJob[]>;
+}
+
+function scene(name: string, script: (scene: Scene) => Promise<void>): void {
+  test(name, () =>
+    playWithBroker(
+      async (context) => {
+        await using client = new Client(context.world, { bootstrapServers: BOOTSTRAP });
+        const queue = new Queue<number>(client, 'q');
+        const sleep = (delayMs: number) => context.world.clock.sleep(delayMs);
+        const until: Scene['until'] = async (isSo) => {
+          while (!(await isSo())) await sleep(100);
+        };
+        const failed = () => Array.fromAsync(queue.failed.list());
+        await script({ ...context, client, queue, sleep, until, failed });
+      },
+      {
+        settings: {
+          'share.coordinator.state.topic.num.partitions': '1',
+          'transaction.state.log.num.partitions': '1',
+        },
+      },
+    ),
+  );
+}
+
+const numbers = (count: number): number[] => Array.from({ length: count }, (_, n) => n);
+const jobsOf = (count: number) => numbers(count).map((data) => ({ data }));
+const inOrder = (list: readonly number[]): number[] => list.toSorted((a, b) => a - b);
+
+scene('jobs from before the first worker run, within its concurrency', async (it) => {
+  const { client, queue, sleep, until } = it;
+  const id = await queue.add(-1, { headers: { tenant: 'a' } });
+  await queue.addAll(jobsOf(20));
+  assert.deepEqual(await listQueues(client), ['q']);
+  assert.deepEqual(await queue.counts(), { unfinished: 21, failed: 0, workers: 0 });
+  const done: number[] = [];
+  let most = 0;
+  const worker = await queue.work(
+    async (job) => {
+      if (job.data < 0)
+        assert.deepEqual([job.id, job.attempt, job.headers], [id, 1, { tenant: 'a' }]);
+      most = Math.max(most, worker.runningCount);
+      await sleep(100);
+      done.push(job.data);
+    },
+    { concurrency: 4 },
+  );
+  await until(async () => (await queue.counts()).unfinished === 0);
+  assert.deepEqual([inOrder(done), most], [[-1, ...numbers(20)], 4]);
+  assert.deepEqual(await queue.counts(), { unfinished: 0, failed: 0, workers: 1 });
+});
+
+scene('failed jobs keep error and headers, and are retried and removed', async (it) => {
+  const { client, queue, until, failed } = it;
+  await queue.add(1, { headers: { tenant: 'a' } });
+  await client.producer().send({ topic: queue.names.topic, value: '{no' });
+  await queue.add(3);
+  const done: string[] = [];
+  let isBroken = true;
+  await queue.work((job) => {
+    if (isBroken) throw new PermanentError(`no ${job.data}`);
+    done.push(`${job.id} ${job.attempt} ${job.headers['tenant']}`);
+  });
+  await until(async () => (await queue.failed.count()) === 3);
+  const [first, second, third] = (await failed()).toSorted((a, b) => a.id.localeCompare(b.id));
+  assert.partialDeepStrictEqual(first, {
+    id: '0-0',
+    text: '1',
+    headers: { tenant: 'a' },
+    reason: 'error',
+    error: { name: 'PermanentError', message: 'no 1' },
+  });
+  assert.partialDeepStrictEqual(second, { text: '{no', reason: 'invalid' });
+  await assert.rejects(queue.failed.remove([third!.reference, 'x']), /nothing was changed/);
+  isBroken = false;
+  assert.equal(await queue.failed.remove([third!.reference]), 1);
+  assert.equal(await queue.failed.retry([first!.reference]), 1);
+  await until(() => done.length === 1);
+  assert.deepEqual(done, ['0-0 1 a']);
+  assert.deepEqual(await failed(), [second]);
+  assert.equal(await queue.failed.remove('all'), 1);
+  assert.deepEqual(await failed(), []);
+});
+
+scene('a long job keeps its lock, and a hung one loses its slot', async (it) => {
+  const { queue, sleep, until, failed } = it;
+  await queue.addAll(jobsOf(3));
+  const events: string[] = [];
+  const handler = async ({ data, signal }: { data: number; signal: AbortSignal }) => {
+    events.push(`start ${data}`);
+    signal.addEventListener('abort', () => events.push((signal.reason as JobAbortedError).reason));
+    await (data === 1 ? new Promise(() => undefined) : sleep(data === 0 ? 70_000 : 0));
+  };
+  await queue.work(handler, { timeoutMs: 80_000, attempts: 1 });
+  await sleep(150_000);
+  await until(async () => (await queue.counts()).unfinished === 0);
+  assert.deepEqual(events, ['start 0', 'start 1', 'timeout', 'start 2']);
+  assert.match((await failed())[0]!.error.message, /within 80000 ms/);
+});
+
+scene('restarts of workers use no attempts, and lose no jobs', async (it) => {
+  const { queue, until, failed } = it;
+  await queue.addAll(jobsOf(3));
+  for (let restart = 0; restart < 12; restart++) {
+    const signals: AbortSignal[] = [];
+    const worker = await queue.work(({ signal }) => new Promise(() => signals.push(signal)), {
+      concurrency: 3,
+      attempts: 1,
+    });
+    await until(() => signals.length === 3);
+    await worker.stop({ timeoutMs: 100 });
+    assert.ok(signals.every(({ aborted }) => aborted));
+  }
+  const done: string[] = [];
+  await queue.work(({ id, attempt }) => done.push(`${id} ${attempt}`));
+  await until(() => done.length === 3);
+  assert.deepEqual([done.sort(), await failed()], [['0-0 1', '0-1 1', '0-2 1'], []]);
+});
+
+scene('jobs that kill their worker fail, and the others complete', async (it) => {
+  const { queue, until, failed } = it;
+  await queue.addAll(jobsOf(60).map((job) => ({ ...job, headers: { tenant: 'a' } })));
+  const machine = it.machine('worker');
+  const done = new Set<number>();
+  let isAlive = false;
+  await until(async () => {
+    if (isAlive) return (await queue.counts()).unfinished === 0;
+    isAlive = true;
+    const world = machine.boot();
+    const handler = async ({ data }: { data: number }) => {
+      await world.clock.sleep(1);
+      if (data !== 20 && data !== 23) return done.add(data);
+      machine.kill();
+      isAlive = false;
+      return new Promise(() => undefined);
+    };
+    const own = new Queue<number>(new Client(world, { bootstrapServers: BOOTSTRAP }), 'q');
+    await own.work(handler, { concurrency: 8 });
+    return false;
+  });
+  const expected = ['20', '23'].map((text) => [text, 'interrupted', { tenant: 'a' }]);
+  assert.deepEqual(
+    (await failed()).map(({ text, reason, headers }) => [text, reason, headers]),
+    expected,
+  );
+  assert.equal(done.size, 58);
+});
+
+scene('a job whose lock is lost is aborted, and runs again', async (it) => {
+  const { queue, until, restart } = it;
+  await queue.add(1);
+  const events: string[] = [];
+  await queue.work(async ({ signal, attempt }) => {
+    if (events.push(`attempt ${attempt}`) > 1) return;
+    await new Promise((resolve) => signal.addEventListener('abort', resolve));
+    events.push((signal.reason as JobAbortedError).reason);
+    throw signal.reason;
+  });
+  await until(() => events.length === 1);
+  await restart(1000);
+  await until(() => events.length === 3);
+  assert.deepEqual(events, ['attempt 1', 'lock-lost', 'attempt 1']);
+});
+
+scene('closing the client lets running jobs finish', async ({ world, queue, sleep, until }) => {
+  await queue.addAll(jobsOf(2));
+  const other = new Client(world, { bootstrapServers: BOOTSTRAP });
+  const worker = await new Queue(other, 'q').work(() => sleep(3000));
+  await until(() => worker.runningCount === 1);
+  await other.close();
+  assert.deepEqual(await queue.counts(), { unfinished: 1, failed: 0, workers: 0 });
+});
+
+scene('jobs that were fetched ahead do not wait behind a slow one', async (it) => {
+  const { queue, sleep, until } = it;
+  await queue.addAll(jobsOf(200));
+  const done = new Set<number>();
+  let isSlow = false;
+  const handler = async ({ data }: { data: number }) => {
+    isSlow ||= data === 100;
+    if (data === 100) await sleep(20_000);
+    done.add(data);
+  };
+  await queue.work(handler);
+  await until(() => isSlow);
+  await queue.work(handler);
+  await until(() => done.size >= 199);
+  assert.ok(!done.has(100));
+});
+
+scene("the broker's dead letters are failed jobs, with their headers", async (it) => {
+  const { client, queue, until, failed } = it;
+  await queue.add(7, { headers: { tenant: 'a' } });
+  const { group: groupId, topic: topics } = queue.names;
+  const consumer = client.shareConsumer({ groupId, topics });
+  for await (const record of consumer) {
+    record.reject();
+    break;
+  }
+  await consumer.close();
+  await until(async () => (await queue.failed.count()) === 1);
+  const expected = { id: '0-0', text: '7', reason: 'dropped', headers: { tenant: 'a' } };
+  assert.partialDeepStrictEqual(await failed(), [expected]);
+});
+
+scene('only finished jobs are deleted from the topic', async (it) => {
+  const { client, queue, sleep, until } = it;
+  const admin = client.admin();
+  const { topic } = queue.names;
+  await admin.createTopics([{ name: topic, configs: { 'retention.ms': '1000' } }]);
+  await queue.addAll(jobsOf(5));
+  const [configs] = await admin.describeConfigs([{ type: 'topic', name: topic }]);
+  assert.equal(configs?.entries.find(({ name }) => name === 'retention.ms')?.value, '-1');
+  const worker = await queue.work(({ data }) => sleep(data === 3 ? 100_000 : 50), { historyMs: 0 });
+  const start = async () =>
+    (await admin.listOffsets([{ topic, partition: 0, timestamp: -2 }]))[0]?.offset;
+  await sleep(40_000);
+  await until(async () => (await start()) !== 0);
+  // The stored start offset of a group may be one acknowledgement behind.
+  assert.ok([2, 3].includes((await start())!));
+  await worker.stop({ timeoutMs: 0 });
+});
+
+scene('a job in a transaction runs only if that commits', async ({ client, queue, until }) => {
+  const producer = client.producer({ transactionalId: 'shop' });
+  const aborted = producer.transaction(async () => {
+    await queue.add(1, { producer });
+    throw new Error('no');
+  });
+  await assert.rejects(aborted, /no/);
+  await producer.transaction(() => queue.add(2, { producer }));
+  const done: number[] = [];
+  await queue.work(({ data }) => done.push(data));
+  await until(() => done.length > 0);
+  assert.deepEqual(done, [2]);
+});
+
+scene('mistakes are refused with advice', async ({ client, queue }) => {
+  assert.throws(() => new Queue(client, 'a:b'), /no name for a queue/);
+  await assert.rejects(queue.add(1, { delay: 5 } as object), /did you mean delayMs/);
+  await assert.rejects(queue.add(1, { delayMs: Number.NaN }), /delayMs of add must be/);
+  await assert.rejects(queue.add(1, { delayMs: 1, at: 1 }), /only one/);
+  await assert.rejects(queue.add(1, { headers: { 'deliver-at': '1' } }), /reserved/);
+  await assert.rejects(queue.add(undefined as never), /cannot be serialized/);
+  await assert.rejects(queue.add('x'.repeat(1e6) as never), /store the data elsewhere/);
+  await assert.rejects(queue.work(String, { concurrency: 0 }), /at least 1/);
+  const typed = new Queue(client, 'q', { schema: z.object({ to: z.email() }) });
+  await assert.rejects(typed.addAll([{ data: { to: 'a@b.cz' } }, { data: { to: '' } }]), /to: /);
+  assert.deepEqual(await listQueues(client), []);
+  await queue.close();
+  await assert.rejects(queue.add(1), /is closed/);
+});
