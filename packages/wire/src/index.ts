@@ -83,3 +83,4 @@ export {
   unreadableRangesIn,
   unreadableRangesTags,
 } from './unreadable-ranges.ts';
+export { hasUnseenTag, unseenTags } from './unseen-tag.ts';

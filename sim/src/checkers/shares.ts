@@ -126,6 +126,15 @@ export class ShareHistory {
     }
   }
 
+  /** The node has answered that it took back an unseen record, whose fetch was sent at `askedMs`. */
+  givenBack(
+    offset: number,
+    { askedMs, nowMs }: Readonly<Record<'askedMs' | 'nowMs', number>>,
+  ): void {
+    // A lock that had expired has counted.
+    if (nowMs < askedMs + this.#promise.lockMs * LOCK_MARGIN) this.#record(offset).deliveries -= 1;
+  }
+
   endAsked(memberId: string, offset: number): void {
     this.#record(offset).isEndAsked = true;
     this.releasing(memberId, offset);

@@ -2,7 +2,7 @@
  * Requests about share groups. Each function sends one request, and throws `Refused` for an error
  * code.
  */
-import { type Decoded } from '@odradek/wire';
+import { type Decoded, unseenTags } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import type { Respondent } from '../cluster/asker.ts';
 import { Refused } from './questions.ts';
@@ -46,6 +46,8 @@ interface SharedPartition {
 export interface Acknowledgement {
   readonly offset: number;
   readonly type: number;
+  /** A release whose delivery does not count. */
+  readonly isUnseen?: boolean;
 }
 
 interface ShareSession {
@@ -119,10 +121,11 @@ export async function acknowledgeShares(
   { topicId, partition: partitionIndex }: Omit<SharedPartition, 'groupId'>,
   acknowledgements: readonly Acknowledgement[],
 ): Promise<number> {
-  const acknowledgementBatches = acknowledgements.map(({ offset, type }) => ({
+  const acknowledgementBatches = acknowledgements.map(({ offset, type, isUnseen }) => ({
     firstOffset: offset,
     lastOffset: offset,
     acknowledgeTypes: [type],
+    unknownTags: isUnseen === true ? unseenTags : [],
   }));
   const partitions = [{ partitionIndex, acknowledgementBatches }];
   const answer = await asker.ask(shareAcknowledge, {

@@ -1,6 +1,6 @@
 /**
- * A member of a share group on its own machine. It fetches records, and accepts, rejects, releases
- * or forgets them. It uses the protocol directly, so that the node is tested and not our client.
+ * A member of a share group on its own machine. It fetches records, and accepts, rejects, releases,
+ * gives back or forgets them. It uses the protocol directly, so that the node is tested and not our client.
  */
 
 import type { ShareHistory } from '../checkers/shares.ts';
@@ -29,6 +29,8 @@ interface ShareMemberOptions {
 const ACCEPT = 1;
 const RELEASE = 2;
 const REJECT = 3;
+/** Records at multiples of this are mostly given back, often more times than the delivery limit. */
+const UNSEEN_EVERY = 16;
 const WAIT_MS = 300;
 const RECORDS_MAX = 20;
 const PAUSE_MS_MAX = 300;
@@ -95,7 +97,7 @@ export class ShareMember {
         if (errorCode !== 0) throw new Refused(errorCode, 'a fetched partition');
         if (history === undefined) continue;
         const offsets = this.#note(history, acquiredRecords, askedMs);
-        await this.#acknowledge(partitionIndex, history, offsets);
+        await this.#acknowledge(partitionIndex, history, offsets, askedMs);
       }
     }
   }
@@ -122,11 +124,14 @@ export class ShareMember {
     partition: number,
     history: ShareHistory,
     offsets: readonly number[],
+    askedMs: number,
   ): Promise<void> {
     const acknowledgements: Acknowledgement[] = [];
     for (const offset of offsets) {
-      const type = this.#verdict();
-      if (type !== undefined) acknowledgements.push({ offset, type });
+      const isUnseen =
+        !this.#options.acceptsAll && offset % UNSEEN_EVERY === 0 && this.#random.chance(0.9);
+      const type = isUnseen ? RELEASE : this.#verdict();
+      if (type !== undefined) acknowledgements.push({ offset, type, isUnseen });
     }
     if (acknowledgements.length === 0) return;
     const { memberId, topicId } = this.#options;
@@ -139,7 +144,8 @@ export class ShareMember {
     this.#epoch += 1;
     if (error !== 0) throw new Refused(error, 'an acknowledged partition');
     const nowMs = this.#clock.monotonicMs();
-    for (const { offset, type } of acknowledgements) {
+    for (const { offset, type, isUnseen } of acknowledgements) {
+      if (isUnseen === true) history.givenBack(offset, { askedMs, nowMs });
       if (type !== RELEASE) history.endConfirmed(offset, nowMs);
     }
   }

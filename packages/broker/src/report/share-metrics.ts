@@ -26,7 +26,7 @@ const letterCounters = [
 ] as const;
 
 export function* shareMetrics(
-  { sessions, partitions, coordinator, deadLetters }: Shares,
+  { sessions, partitions, coordinator, deadLetters, dropped }: Shares,
   metadata: Metadata,
 ): Generator<MetricFamily> {
   for (const [name, field, help] of letterCounters) {
@@ -34,6 +34,13 @@ export function* shareMetrics(
       Array.from(deadLetters.counts, ([group, all]) => ({ value: all[field], labels: { group } }));
     yield { name, type: 'counter', help, samples };
   }
+  yield {
+    name: 'odradek_sharegroup_records_dropped_total',
+    type: 'counter',
+    help: 'Records that reached the delivery limit of a group that has no dead-letter queue.',
+    samples: () =>
+      Array.from(dropped.counts, ([group, { count }]) => ({ value: count, labels: { group } })),
+  };
   yield {
     name: 'odradek_sharegroup_progress',
     type: 'gauge',

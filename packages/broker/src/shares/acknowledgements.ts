@@ -9,10 +9,13 @@ import {
   acknowledgeType,
   type ShareStateOutcome,
 } from '@odradek/machines/shares';
+import { hasUnseenTag, type UnknownTag } from '@odradek/wire';
 import { errorCode } from '@odradek/wire/errors';
 import type { Metadata } from '../metadata/metadata.ts';
 import { failed } from './shared-partition.ts';
 import type { SharedPartitions } from './shared-partitions.ts';
+
+type TaggedBatch = AcknowledgementBatch & { readonly unknownTags?: readonly UnknownTag[] };
 
 interface AcknowledgeRequest {
   readonly groupId: string;
@@ -25,7 +28,7 @@ interface AcknowledgeRequest {
     readonly topicId: string;
     readonly partitions: readonly {
       readonly partitionIndex: number;
-      readonly acknowledgementBatches: readonly AcknowledgementBatch[];
+      readonly acknowledgementBatches: readonly TaggedBatch[];
     }[];
   }[];
 }
@@ -78,7 +81,11 @@ export function acknowledgeAll(
           continue;
         }
         pending++;
-        shared.acknowledge(memberId, batches, (outcome) => {
+        // Apart from the others, whose refusal must not cost these records an attempt.
+        const unseen = batches.filter(isUnseen);
+        if (unseen.length > 0) shared.giveBack(memberId, unseen);
+        const seen = unseen.length > 0 ? batches.filter((batch) => !isUnseen(batch)) : batches;
+        shared.acknowledge(memberId, seen, (outcome) => {
           note(outcome);
           settle();
         });
@@ -86,6 +93,12 @@ export function acknowledgeAll(
     }
   }
   settle();
+}
+
+function isUnseen({ unknownTags, acknowledgeTypes }: TaggedBatch): boolean {
+  return (
+    hasUnseenTag(unknownTags) && acknowledgeTypes.every((type) => type === acknowledgeType.release)
+  );
 }
 
 function refuse(

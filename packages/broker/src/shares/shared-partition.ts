@@ -26,6 +26,7 @@ import { StoreError } from '@odradek/world';
 import type { ShareStatePersister } from '../coordination/share-state-persister.ts';
 import type { OvertakenReaders } from '../replicas/overtaken-readers.ts';
 import type { Replica } from '../replicas/replica.ts';
+import type { DroppedRecords } from './dropped-records.ts';
 import type { GroupShareSettings } from './group-share-settings.ts';
 import { initialOffset } from './initial-offset.ts';
 
@@ -40,6 +41,7 @@ interface SharedPartitionParts {
   readonly state: ShareStatePersister;
   readonly settings: GroupShareSettings;
   readonly overtaken: OvertakenReaders;
+  readonly dropped: DroppedRecords;
   /** Called when changes are stored; the next deadline may be different. */
   readonly onChanged: (partition: SharedPartition) => void;
   /** Called once, if it ends by itself. */
@@ -162,6 +164,14 @@ export class SharedPartition {
     this.wake();
   }
 
+  /** Takes back records that the member's application never saw. */
+  giveBack(memberId: string, batches: readonly AcknowledgementBatch[]): void {
+    const records = this.#records;
+    if (records === undefined || !this.isCurrent) return;
+    for (const batch of batches) records.giveBack(memberId, batch);
+    this.wake();
+  }
+
   /** Releases the records of a member that has gone. */
   release(memberId: string, done: Done): void {
     const records = this.#records;
@@ -173,7 +183,7 @@ export class SharedPartition {
   expire(): void {
     const change = this.#records?.expire(this.#nowMs);
     if (change !== undefined) this.#store(change, () => {});
-    this.#takeDeadLetters();
+    this.#passOnGivenUp();
     this.wake();
   }
 
@@ -291,7 +301,7 @@ export class SharedPartition {
     if (state.startOffset < 0 && this.settings.offsetReset.type !== 'earliest')
       this.#storeStart(this.#records);
     this.#warnIfAhead(this.#records);
-    this.#takeDeadLetters();
+    this.#passOnGivenUp();
     this.wake();
   }
 
@@ -334,13 +344,15 @@ export class SharedPartition {
       const result = isStored ? success : fromCoordinator(outcome);
       if (endsPartition(result.errorCode)) this.end(result);
       done(result);
-      this.#takeDeadLetters();
+      this.#passOnGivenUp();
       this.wake();
       if (this.#isUnused) this.closeWhenStored();
     });
   }
 
-  #takeDeadLetters(): void {
+  #passOnGivenUp(): void {
+    const dropped = this.#records?.takeDropped() ?? [];
+    if (dropped.length > 0) this.#parts.dropped.note(this, dropped);
     const letters = this.#records?.takeDeadLetters() ?? [];
     this.#letterCount += letters.length;
     if (letters.length > 0) this.#parts.onDeadLetters(this, letters);

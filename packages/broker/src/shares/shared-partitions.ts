@@ -13,6 +13,7 @@ import type { NodeConfig } from '../config/node-config.ts';
 import type { ShareStatePersister } from '../coordination/share-state-persister.ts';
 import type { OvertakenReaders } from '../replicas/overtaken-readers.ts';
 import type { Replica } from '../replicas/replica.ts';
+import type { DroppedRecords } from './dropped-records.ts';
 import { GroupShareSettings } from './group-share-settings.ts';
 import { failed, SharedPartition } from './shared-partition.ts';
 
@@ -20,6 +21,7 @@ interface SharedPartitionsParts {
   readonly config: NodeConfig;
   readonly state: ShareStatePersister;
   readonly overtaken: OvertakenReaders;
+  readonly dropped: DroppedRecords;
   readonly onDeadLetters: (partition: SharedPartition, letters: readonly DeadLetter[]) => void;
 }
 
@@ -103,6 +105,7 @@ export class SharedPartitions {
       state,
       settings,
       overtaken: this.#parts.overtaken,
+      dropped: this.#parts.dropped,
       onChanged: () => this.#schedule(entry),
       onEnd: () => this.#ended(name, entry),
       onDeadLetters,

@@ -10,6 +10,7 @@ import { ShareCoordinator, type ShareCoordinatorParts } from '../coordination/sh
 import type { ShareStatePersister } from '../coordination/share-state-persister.ts';
 import type { OvertakenReaders } from '../replicas/overtaken-readers.ts';
 import { DeadLetters, type DeadLettersParts } from './dead-letters.ts';
+import { DroppedRecords } from './dropped-records.ts';
 import { type ShareSession, ShareSessions } from './share-sessions.ts';
 import { SharedPartitions } from './shared-partitions.ts';
 
@@ -22,6 +23,7 @@ export class Shares {
   readonly partitions: SharedPartitions;
   readonly sessions: ShareSessions;
   readonly deadLetters: DeadLetters;
+  readonly dropped: DroppedRecords;
 
   constructor(world: World, parts: SharesParts) {
     const { config, peers } = parts;
@@ -32,10 +34,12 @@ export class Shares {
       timeoutMs: () => config.get('request.timeout.ms'),
     });
     this.deadLetters = new DeadLetters(world, parts);
+    this.dropped = new DroppedRecords(world);
     this.partitions = new SharedPartitions(world, {
       config,
       state: this.state,
       overtaken: parts.overtaken,
+      dropped: this.dropped,
       onDeadLetters: (partition, letters) => this.deadLetters.send(partition, letters),
     });
     this.sessions = new ShareSessions({

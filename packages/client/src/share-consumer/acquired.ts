@@ -5,7 +5,12 @@
  * It sends nothing: `leader.ts` sends the acknowledgements, and reports back what the broker answered.
  * Spec: KIP-932 (acquisition locks, gaps), KIP-1222 (renewed locks).
  */
-import type { ShareFetchRequest, ShareFetchResponse } from '@odradek/wire';
+import {
+  hasUnseenTag,
+  type ShareFetchRequest,
+  type ShareFetchResponse,
+  unseenTags,
+} from '@odradek/wire';
 import { ProtocolError } from '../errors/errors.ts';
 
 type AcquiredRange =
@@ -26,12 +31,15 @@ export const AcknowledgeState = {
   /** The acknowledgement has been sent. */
   sent: 6,
   renewing: 7,
+  /** A release of a record that the application never saw. */
+  unseen: 8,
 } as const;
 export type FinalState =
   | typeof AcknowledgeState.gap
   | typeof AcknowledgeState.accept
   | typeof AcknowledgeState.release
-  | typeof AcknowledgeState.reject;
+  | typeof AcknowledgeState.reject
+  | typeof AcknowledgeState.unseen;
 
 /** The broker locks at most 10,000 records of a partition at a time, but never a part of a batch. */
 const RECORDS_MAX = 1 << 24;
@@ -69,6 +77,10 @@ export class Acquired {
   #handedBefore = 0;
   #settledTo = 0;
   #isHandedOut = false;
+  /** The application has seen no place from here on. Looking for gaps moves only `#handedTo`. */
+  #seenTo = 0;
+  #givenBackFrom: number = Number.POSITIVE_INFINITY;
+  #hasUnsentUnseen = false;
 
   constructor(ranges: readonly AcquiredRange[], options: AcquiredOptions) {
     this.topic = options.topic;
@@ -116,6 +128,26 @@ export class Acquired {
     return this.#renewalCount > 0;
   }
 
+  /** Whether records are to be given back as unseen. */
+  get hasUnsentUnseen(): boolean {
+    return this.#hasUnsentUnseen;
+  }
+
+  /** Whether some records may be neither seen by the application nor acknowledged. */
+  get hasUnseen(): boolean {
+    return this.isOpen && this.#seenTo < this.count;
+  }
+
+  /** Whether the reader has them as a batch. */
+  get isHandedOut(): boolean {
+    return this.#isHandedOut;
+  }
+
+  /** The highest of all records. */
+  get deliveryCountMax(): number {
+    return this.#ranges.reduce((most, { deliveryCount }) => Math.max(most, deliveryCount), 0);
+  }
+
   /** The place of an offset; -1 when it was not acquired. */
   placeOf(offset: number): number {
     const ranges = this.#ranges;
@@ -153,6 +185,7 @@ export class Acquired {
   acknowledge(place: number, state: FinalState): boolean {
     if (!this.isOpenAt(place)) return false;
     if (this.#states[place] === AcknowledgeState.renew) this.#renewalCount -= 1;
+    if (state === AcknowledgeState.unseen) this.#hasUnsentUnseen = true;
     this.#states[place] = state;
     this.#unsentCount += 1;
     this.#openCount -= 1;
@@ -166,6 +199,17 @@ export class Acquired {
 
   /** The record at this place is handed out. Places that were skipped before it are gaps. */
   markHandedOut(place: number): void {
+    this.markFound(place);
+    this.#seenTo = Math.max(this.#seenTo, place + 1);
+  }
+
+  /** They cannot be read. That counts as a delivery, or they would never be given up. */
+  markDamaged(): void {
+    this.#seenTo = this.count;
+  }
+
+  /** There is a record at this place. Places that were skipped before it are gaps. */
+  markFound(place: number): void {
     if (place > this.#handedTo) this.acknowledgeAll(this.#handedTo, place, AcknowledgeState.gap);
     this.#handedTo = Math.max(this.#handedTo, place + 1);
   }
@@ -189,6 +233,18 @@ export class Acquired {
   /** Releases what was not handed out. */
   releaseRest(): void {
     this.acknowledgeAll(this.#handedTo, this.count, AcknowledgeState.release);
+  }
+
+  /** Releases what the application has not seen, so that its delivery does not count. */
+  giveBackUnseen(): void {
+    this.#givenBackFrom = this.#seenTo;
+    this.acknowledgeAll(this.#seenTo, this.count, AcknowledgeState.unseen);
+    this.#seenTo = this.count;
+  }
+
+  /** Whether `giveBackUnseen` has taken the record at this place; without a place, any. */
+  isGivenBack(place: number = this.count): boolean {
+    return place >= this.#givenBackFrom;
   }
 
   /** False when the record is acknowledged, so that there is no lock to renew. */
@@ -224,6 +280,7 @@ export class Acquired {
     const isRenewing = this.#unsentCount === 0;
     if (isRenewing) this.#renewalCount = 0;
     else this.#unsentCount = 0;
+    this.#hasUnsentUnseen = false;
     for (const [at, { firstOffset, lastOffset }] of this.#ranges.entries()) {
       const shift = firstOffset - (this.#places[at] ?? 0);
       const end = lastOffset + 1 - shift;
@@ -238,24 +295,13 @@ export class Acquired {
         ) {
           place++;
         }
-        if (
-          isRenewing
-            ? state !== AcknowledgeState.renew
-            : state < AcknowledgeState.gap || state > AcknowledgeState.reject
-        )
-          continue;
+        if (isRenewing ? state !== AcknowledgeState.renew : !isFinal(state)) continue;
         this.#states.fill(
           isRenewing ? AcknowledgeState.renewing : AcknowledgeState.sent,
           from,
           place,
         );
-        const acknowledgeTypes = [state - 1];
-        const batch = {
-          firstOffset: from + shift,
-          lastOffset: place - 1 + shift,
-          acknowledgeTypes,
-        };
-        (isLate ? late : batches).push(batch);
+        (isLate ? late : batches).push(batchOf(from + shift, place - 1 + shift, state));
       }
     }
     return { batches, late };
@@ -265,13 +311,16 @@ export class Acquired {
   putBack(batches: readonly AcknowledgementBatch[]): void {
     for (const batch of batches) {
       const isRenewing = isRenewal(batch);
+      const isUnseen = hasUnseenTag(batch.unknownTags);
+      const state = isUnseen ? AcknowledgeState.unseen : (batch.acknowledgeTypes[0] ?? 0) + 1;
+      this.#hasUnsentUnseen ||= isUnseen;
       this.#eachOf(batch, (place) => {
         // A record may have been acknowledged while its lock was being renewed.
         if (
           this.#states[place] !== (isRenewing ? AcknowledgeState.renewing : AcknowledgeState.sent)
         )
           return;
-        this.#states[place] = (batch.acknowledgeTypes[0] ?? 0) + 1;
+        this.#states[place] = state;
         if (isRenewing) this.#renewalCount += 1;
         else this.#unsentCount += 1;
       });
@@ -305,4 +354,17 @@ export class Acquired {
 
 export function isRenewal({ acknowledgeTypes }: AcknowledgementBatch): boolean {
   return acknowledgeTypes[0] === AcknowledgeState.renew - 1;
+}
+
+function isFinal(state: number): boolean {
+  if (state === AcknowledgeState.unseen) return true;
+  return state >= AcknowledgeState.gap && state <= AcknowledgeState.reject;
+}
+
+function batchOf(firstOffset: number, lastOffset: number, state: number): AcknowledgementBatch {
+  if (state !== AcknowledgeState.unseen) {
+    return { firstOffset, lastOffset, acknowledgeTypes: [state - 1] };
+  }
+  const acknowledgeTypes = [AcknowledgeState.release - 1];
+  return { firstOffset, lastOffset, acknowledgeTypes, unknownTags: unseenTags };
 }

@@ -34,14 +34,19 @@ export class ShareBatch implements Iterable<ShareRecord> {
   *[Symbol.iterator](): Generator<ShareRecord, void, undefined> {
     const acquired = this.#acquired;
     const fetcher = this.#fetcher;
-    for (const view of this.#block) {
-      const place = acquired.placeOf(view.offset);
-      if (place < 0) continue;
-      acquired.markHandedOut(place);
-      const { deliveryCount } = acquired;
-      const { hasLogAppendTime } = this.#block;
-      const origin = { view, acquired, place, deliveryCount, hasLogAppendTime, fetcher };
-      yield new ShareRecord(origin, view);
+    try {
+      for (const view of this.#block) {
+        const place = acquired.placeOf(view.offset);
+        if (place < 0) continue;
+        acquired.markHandedOut(place);
+        const { deliveryCount } = acquired;
+        const { hasLogAppendTime } = this.#block;
+        const origin = { view, acquired, place, deliveryCount, hasLogAppendTime, fetcher };
+        yield new ShareRecord(origin, view);
+      }
+    } catch (error) {
+      acquired.markDamaged();
+      throw error;
     }
     acquired.markHandedOut(acquired.count);
   }
@@ -49,12 +54,20 @@ export class ShareBatch implements Iterable<ShareRecord> {
   /** Like iterating, with less for each record: for those who acknowledge the batch as a whole. */
   forEach(task: (record: RecordView, deliveryCount: number) => void): void {
     const acquired = this.#acquired;
-    this.#block.forEach((view) => {
-      const place = acquired.placeOf(view.offset);
-      if (place < 0) return;
-      acquired.markHandedOut(place);
-      task(view, acquired.deliveryCount);
-    });
+    let isInTask = false;
+    try {
+      this.#block.forEach((view) => {
+        const place = acquired.placeOf(view.offset);
+        if (place < 0) return;
+        acquired.markHandedOut(place);
+        isInTask = true;
+        task(view, acquired.deliveryCount);
+        isInTask = false;
+      });
+    } catch (error) {
+      if (!isInTask) acquired.markDamaged();
+      throw error;
+    }
     acquired.markHandedOut(acquired.count);
   }
 
@@ -92,6 +105,17 @@ export class ShareBatch implements Iterable<ShareRecord> {
 
   /** Gaps are acknowledged as such: a gap that was released would be delivered again and again. */
   #findGaps(): void {
-    if (!this.#acquired.areGapsKnown) this.forEach(() => undefined);
+    const acquired = this.#acquired;
+    if (acquired.areGapsKnown) return;
+    try {
+      this.#block.forEach(({ offset }) => {
+        const place = acquired.placeOf(offset);
+        if (place >= 0) acquired.markFound(place);
+      });
+    } catch (error) {
+      acquired.markDamaged();
+      throw error;
+    }
+    acquired.markFound(acquired.count);
   }
 }

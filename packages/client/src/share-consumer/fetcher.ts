@@ -22,6 +22,7 @@ import type { ShareConsumerSettings } from './options.ts';
 import { type PartitionAnswer, SharedPartitions } from './partitions.ts';
 import { type AcknowledgementResult, Commits, resultOf } from './results.ts';
 import type { SharedPartition } from './session.ts';
+import { UnseenRecords } from './unseen.ts';
 
 /** Records that are locked for this member, and have not been handed out. */
 export interface Delivery {
@@ -45,7 +46,15 @@ export class ShareFetcher {
   readonly #commits = new Commits();
   readonly #ready = new Fifo<Delivery>();
   readonly #locks = new Locks();
+  readonly #unseen = new UnseenRecords({
+    isLocked: (acquired) =>
+      this.#leaders.get(acquired.nodeId)?.holds(acquired) === true &&
+      !acquired.isLate(this.#nowMs()),
+    send: (acquired) => this.#sendBack(acquired),
+  });
   readonly #partitions: SharedPartitions;
+  /** The member has no partitions, as after its reader has stayed away. */
+  #isDismissed = false;
   #isWanted = false;
   /** The reader has taken the last of what was here, and will be back soon. */
   #isAhead = false;
@@ -91,8 +100,13 @@ export class ShareFetcher {
 
   /** Fetches from these partitions from now on. */
   assign(target: TargetAssignment): void {
-    if (target.length === 0) this.#locks.clear();
     this.#partitions.assign(target, () => this.pump());
+    this.#isDismissed = target.length === 0;
+    if (this.#isDismissed) {
+      this.#locks.clear();
+      this.#ready.clear();
+      this.#unseen.giveBackWaiting();
+    }
     this.pump();
   }
 
@@ -127,6 +141,11 @@ export class ShareFetcher {
     if (leader.dueMs !== before) this.pump();
   }
 
+  /** The reader will not get to the rest of these. */
+  giveBack(acquired: Acquired): void {
+    this.#unseen.giveBack(acquired);
+  }
+
   /** Sends all acknowledgements at once, and waits for the answers. */
   async commit(signal?: AbortSignalLike): Promise<void> {
     const pending = [...this.#leaders.values()].flatMap((leader) => leader.pending);
@@ -144,11 +163,12 @@ export class ShareFetcher {
     await settled;
   }
 
-  /** Sends the acknowledgements, and releases all other records. */
+  /** Sends the acknowledgements, gives back what was not seen, and releases all other records. */
   async close(): Promise<void> {
     this.#isClosed = true;
     this.#timer?.cancel();
     this.#ready.clear();
+    this.#unseen.giveBackAll();
     await Promise.allSettled([...this.#leaders.values()].map((leader) => this.#end(leader)));
   }
 
@@ -177,8 +197,20 @@ export class ShareFetcher {
     const isFast = nowMs - this.#takenMs < FAST_MS;
     this.#takenMs = nowMs;
     if (!isFast || this.#settings.hasRecordLimit || this.#ready.length > 0) return;
+    for (const leader of this.#leaders.values()) if (leader.isCareful) return;
     this.#isAhead = true;
     this.pump();
+  }
+
+  #sendBack(acquired: Acquired): void {
+    this.note(acquired);
+    if (this.#leaders.get(acquired.nodeId)?.endangers(acquired) !== true) return;
+    const { topic, partition, firstOffset, deliveryCountMax: deliveryCount } = acquired;
+    this.#cluster.world.report.warn(
+      'the broker counts records that were fetched but not read as delivered, and drops them at the delivery limit; ' +
+        "fetch fewer with acquireMode: 'record_limit' and fetchRecordsMax",
+      { group: this.#settings.groupId, topic, partition, firstOffset, deliveryCount },
+    );
   }
 
   #sendUnsentNow(): void {
@@ -277,6 +309,7 @@ export class ShareFetcher {
       topology.applyBroker({ id, host, port, rack });
     }
     let failure: Error | undefined;
+    const fetched: Acquired[] = [];
     for (const { topicId, partitions: parts } of answer.responses) {
       for (const part of parts) {
         // The partition may be assigned to others by now; the records are still locked for this member.
@@ -284,16 +317,22 @@ export class ShareFetcher {
           (each) => each.topicId === topicId && each.partition === part.partitionIndex,
         );
         if (asked === undefined) continue;
-        if (part.errorCode === 0) this.#onRecords(leader, asked, part);
-        else failure ??= this.#partitions.noteError(asked, part);
+        if (part.errorCode !== 0) failure ??= this.#partitions.noteError(asked, part);
+        const acquired = part.errorCode === 0 ? this.#onRecords(leader, asked, part) : undefined;
+        if (acquired !== undefined) fetched.push(acquired);
       }
     }
+    leader.noteFetched(fetched);
     if (failure !== undefined) throw failure;
   }
 
-  #onRecords(leader: Leader, partition: SharedPartition, part: PartitionAnswer): void {
+  #onRecords(
+    leader: Leader,
+    partition: SharedPartition,
+    part: PartitionAnswer,
+  ): Acquired | undefined {
     const { records, acquiredRecords } = part;
-    if (records === null || acquiredRecords.length === 0) return;
+    if (records === null || acquiredRecords.length === 0) return undefined;
     const acquired = new Acquired(acquiredRecords, {
       topic: partition.topic,
       topicId: partition.topicId,
@@ -302,6 +341,10 @@ export class ShareFetcher {
       session: leader.session,
       lockedUntilMs: this.#nowMs() + leader.lockMs,
     });
+    if (this.#isClosed || this.#isDismissed) {
+      this.#unseen.giveBack(acquired);
+      return acquired;
+    }
     const block = new RecordBlock(records, {
       topic: partition.topic,
       partition: partition.partition,
@@ -317,12 +360,14 @@ export class ShareFetcher {
       this.#counters.reading.fetched({ topic: block.topic, size: block.size, recordCount });
       this.#emptyCount = 0;
       this.#locks.add(acquired, leader.lockMs, this.#nowMs());
+      this.#unseen.add(acquired);
       this.#ready.push({ acquired, block, recordCount });
-      return;
+      return acquired;
     }
     // Nothing but markers of transactions.
     acquired.markHandedOut(acquired.count);
     this.note(acquired);
+    return undefined;
   }
 
   #fail(error: unknown): void {

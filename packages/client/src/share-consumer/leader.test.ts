@@ -48,6 +48,17 @@ suite('a share consumer’s acknowledgements', () => {
       assert.deepEqual(results, ['accept 0 2 ok', 'accept 3 3 ok']);
     }));
 
+  test('release unread records at a broker that counts them, which is then asked for few', () =>
+    share([1, 1, 1, 3], async ({ consumer, shares }) => {
+      shares.deliveryCount = 3;
+      await take(consumer, 2);
+      shares.deliveryCount = 1;
+      await take(consumer, 2);
+      assert.deepEqual(shares.askedCounts.slice(0, 4), [500, 1, 1, 500]);
+      await consumer.close();
+      assert.match(shares.takeSteps().join(), /release 4–5/);
+    }));
+
   test('are sent separately if there is no fetch soon', () =>
     share([3], async ({ consumer, shares, world }) => {
       for await (const { offset } of consumer) {

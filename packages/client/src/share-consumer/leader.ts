@@ -5,7 +5,14 @@
  * Spec: ShareFetch, ShareAcknowledge; KIP-932, KIP-1222.
  */
 
-import { type Decoded, type Encodable, errorCode, isRetriable } from '@odradek/wire';
+import {
+  type Decoded,
+  type Encodable,
+  errorCode,
+  hasUnseenTag,
+  isRetriable,
+  unseenTags,
+} from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import type { Cluster } from '../cluster/cluster.ts';
 import { backoffMs } from '../cluster/retry.ts';
@@ -45,6 +52,9 @@ type AcknowledgedTopic = Encodable<typeof wire.shareAcknowledge.request>['topics
 /** Since which version of both requests locks can be renewed, and records limited. */
 const VERSION_OF_4_2 = 2;
 
+/** From this delivery on a record is near Kafka's default limit of 5. Members are not told the limit. */
+const DELIVERY_COUNT_HIGH = 3;
+
 /** After these the records are with another broker, or nowhere: their locks are gone. */
 const lossCodes: ReadonlySet<number> = new Set([
   errorCode.NOT_LEADER_OR_FOLLOWER,
@@ -71,6 +81,9 @@ export class Leader {
   #connection: BrokerConnection | undefined;
   #lockMs = 0;
   #mayRenew = true;
+  /** Whether the broker counts the delivery of a record that is given back, as Apache Kafka does. */
+  #countsUnseen = false;
+  #isCareful = false;
   #failures = 0;
 
   constructor(
@@ -97,6 +110,24 @@ export class Leader {
     return this.#lockMs;
   }
 
+  /**
+   * Whether records are fetched one by one, and only for a reader that waits: the last ones were near
+   * their delivery limit, and this broker would drop the next ones unseen if the consumer closed.
+   */
+  get isCareful(): boolean {
+    return this.#isCareful;
+  }
+
+  /** Whether giving these back may use up one of their last attempts. */
+  endangers(acquired: Acquired): boolean {
+    return this.#countsUnseen && acquired.deliveryCountMax >= DELIVERY_COUNT_HIGH;
+  }
+
+  /** One fetch has brought these. */
+  noteFetched(all: readonly Acquired[]): void {
+    if (all.length > 0) this.#isCareful = all.some((acquired) => this.endangers(acquired));
+  }
+
   get hasUnsent(): boolean {
     return this.#unsent.size > 0;
   }
@@ -120,6 +151,7 @@ export class Leader {
    * a record that is locked again and again without being seen would be given up in the end.
    */
   canHandOut(acquired: Acquired): boolean {
+    if (acquired.isGivenBack()) return false;
     return this.holds(acquired) && !(this.#mayRenew && acquired.isLate(this.#nowMs()));
   }
 
@@ -135,6 +167,8 @@ export class Leader {
     const places = new Set(wanted.map(({ topicId, partition }) => keyOf(topicId, partition)));
     for (const acquired of this.#unsent) {
       if (acquired.hasRenewals || !this.holds(acquired)) return false;
+      // The fetch may acquire them again, and a repetition would then give back that delivery too.
+      if (acquired.hasUnsentUnseen) return false;
       if (!places.delete(keyOf(acquired.topicId, acquired.partition))) return false;
     }
     return true;
@@ -151,7 +185,9 @@ export class Leader {
       throw new UnsupportedError('the broker does not support acquireMode record_limit');
     }
     const { added, forgottenTopicsData } = this.#session.next(wanted);
-    const sending = this.#session.isOpen ? this.#take() : [];
+    const isFirst = !this.#session.isOpen;
+    const sending = isFirst ? [] : this.#take();
+    const isSingle = this.#isCareful && version >= VERSION_OF_4_2;
     const body = {
       groupId: settings.groupId,
       memberId: this.#member.id,
@@ -159,15 +195,17 @@ export class Leader {
       maxWaitMs: waitMsMax,
       minBytes: settings.fetchBytesMin,
       maxBytes: settings.fetchBytesMax,
-      maxRecords: recordsMax,
+      maxRecords: isSingle ? 1 : recordsMax,
       batchSize: recordsMax,
-      shareAcquireMode: settings.hasRecordLimit ? 1 : 0,
+      shareAcquireMode: settings.hasRecordLimit || isSingle ? 1 : 0,
       topics: topicsOf(sending, added),
       forgottenTopicsData,
+      unknownTags: isFirst ? unseenTags : [],
     };
     const timeoutMs = settings.requestTimeoutMs + waitMsMax;
     const asked = connection.ask(wire.shareFetch, version, body, { timeoutMs });
     const answer = await this.#answered(asked, sending, waitMsMax);
+    if (isFirst) this.#countsUnseen = !hasUnseenTag(answer.unknownTags);
     this.#settle(sending, answer.responses, (part) => ({
       code: part.acknowledgeErrorCode,
       message: part.acknowledgeErrorMessage,
@@ -187,7 +225,10 @@ export class Leader {
   /** Sends the acknowledgements and ends the session: the broker releases all other records. */
   async end(): Promise<void> {
     if (!this.#session.isOpen || this.#connection?.isOpen !== true) return this.lose();
-    for (let left = this.#unsent.size; left > 1 && this.hasUnsent; left--) await this.acknowledge();
+    // Each may need one request for its acknowledgements, and one for its renewals.
+    for (let left = 2 * this.#unsent.size; left > 0 && this.#unsent.size > 1; left--) {
+      await this.acknowledge();
+    }
     const sending = this.#take();
     this.#session.end();
     await this.#acknowledge(this.#connection, sending);

@@ -20,7 +20,7 @@ interface Content<Key, Value> {
 }
 
 /**
- * Each record is acknowledged once: accepted, released or rejected. That leaves with the next fetch,
+ * Each record is acknowledged once: accepted, released, given back or rejected. That leaves with the next fetch,
  * or soon after; `ShareConsumer.commit` waits for it.
  */
 export class ShareRecord<Key = Buffer, Value = Buffer> {
@@ -94,6 +94,14 @@ export class ShareRecord<Key = Buffer, Value = Buffer> {
     this.#acknowledge(AcknowledgeState.release);
   }
 
+  /**
+   * No work on it has begun: it is delivered again at once, and this delivery does not count. Apache
+   * Kafka takes this for `release`.
+   */
+  giveBack(): void {
+    this.#acknowledge(AcknowledgeState.unseen);
+  }
+
   /** It cannot be processed, and is not delivered again. */
   reject(): void {
     this.#acknowledge(AcknowledgeState.reject);
@@ -111,8 +119,9 @@ export class ShareRecord<Key = Buffer, Value = Buffer> {
 
   #acknowledge(state: FinalState): void {
     const { acquired, place, fetcher } = this.#origin;
-    if (!acquired.acknowledge(place, state)) throw this.#tooLate();
-    fetcher.note(acquired);
+    if (acquired.acknowledge(place, state)) fetcher.note(acquired);
+    // A loop over a batch may go on while the consumer closes, which is not its mistake.
+    else if (!acquired.isGivenBack(place)) throw this.#tooLate();
   }
 
   #tooLate(): UsageError {

@@ -44,7 +44,7 @@ suite('a share consumer', () => {
       const consumer = join(client);
       await take(consumer, 3);
       await consumer.close();
-      assert.deepEqual(await remainingRecords(client), ['2 ×2', '3 ×2', '4 ×2']);
+      assert.deepEqual(await remainingRecords(client), ['2 ×2', '3 ×1', '4 ×1']);
     }));
 
   test('accepts the last record too after commit()', () =>
@@ -56,7 +56,7 @@ suite('a share consumer', () => {
       await consumer.commit();
       assert.deepEqual((await take(consumer, 1)).map(textOf), ['3']);
       await consumer.close();
-      assert.deepEqual(await remainingRecords(client), ['3 ×2', '4 ×2']);
+      assert.deepEqual(await remainingRecords(client), ['3 ×2', '4 ×1']);
     }));
 
   test('releases, rejects and accepts single records', () =>
@@ -153,7 +153,7 @@ suite('a share consumer', () => {
       }
       await consumer.commit();
       await consumer.close();
-      assert.deepEqual(await remainingRecords(client), ['1 ×2']);
+      assert.deepEqual(await remainingRecords(client), ['1 ×1']);
     }));
 
   test('keeps buffered records for a slow reader', () =>
@@ -287,7 +287,7 @@ suite('a share consumer', () => {
       await take(gone, 1);
       await context.world.clock.sleep(200_000);
       assert.deepEqual(gone.assignment, []);
-      assert.deepEqual(await remainingRecords(client), ['0 ×2', '1 ×2', '2 ×2']);
+      assert.deepEqual(await remainingRecords(client), ['0 ×2', '1 ×1', '2 ×1']);
       await produce(client, 1);
       assert.deepEqual((await take(gone, 1)).map(textOf), ['0']);
       await gone.close();

@@ -61,7 +61,8 @@ const CLOSE_MS_MAX = 5000;
  *
  * A record is accepted when the next one is asked for, unless it was acknowledged otherwise. Leaving the
  * loop early, as an error does, leaves its last record unacknowledged: it is released when you read
- * again or close the consumer, unless `commit` accepts it before.
+ * again or close the consumer, unless `commit` accepts it before. Records that were fetched but never
+ * yielded are given back, and their delivery does not count.
  */
 export class ShareConsumer<Key = Buffer, Value = Buffer>
   implements AsyncIterable<ShareRecord<Key, Value>>
@@ -317,15 +318,18 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
     this.#settleLast('accept');
     this.#giveBackRest();
     const batches: ShareBatch[] = [];
+    const taken: Acquired[] = [];
     let delivery = await this.#next(untilMs, signal);
     while (delivery !== undefined) {
       delivery.acquired.handOut();
+      taken.push(delivery.acquired);
       batches.push(new ShareBatch(delivery, this.#fetcher));
       delivery = batches.length < count ? this.#fetcher.take() : undefined;
     }
     this.#settle = (verdict) => {
       // Only once, since releasing a corrupt batch throws.
       this.#settle = undefined;
+      if (verdict === 'release') for (const acquired of taken) this.#fetcher.giveBack(acquired);
       for (const batch of batches) batch[verdict]();
     };
     return batches;
@@ -335,11 +339,7 @@ export class ShareConsumer<Key = Buffer, Value = Buffer>
   #giveBackRest(): void {
     const reading = this.#reading;
     this.#reading = undefined;
-    if (reading === undefined || !this.#fetcher.canHandOut(reading.acquired)) return;
-    for (let next = reading.records.next(); next.done !== true; next = reading.records.next()) {
-      next.value.release();
-    }
-    this.#fetcher.note(reading.acquired);
+    if (reading !== undefined) this.#fetcher.giveBack(reading.acquired);
   }
 
   /** What comes next; undefined when the consumer is closed, or when nothing has by `untilMs`. */

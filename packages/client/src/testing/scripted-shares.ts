@@ -28,6 +28,10 @@ export class ScriptedShares {
   readonly portions: number[] = [];
   /** Called for each request. */
   fault: (step: string) => ShareFault | undefined = () => undefined;
+  /** The delivery count of the next records. */
+  deliveryCount = 1;
+  /** The most records that each fetch has asked for. */
+  readonly askedCounts: number[] = [];
   readonly #topicId: string;
   #nextOffset = 0;
 
@@ -53,6 +57,7 @@ export class ScriptedShares {
       const fault = this.fault(step);
       if (typeof fault?.answer === 'string') return fault.answer;
       if (fault?.answer !== undefined) return { errorCode: fault.answer };
+      this.askedCounts.push(body.maxRecords);
       const count = fault?.partitionCode === undefined ? (this.portions.shift() ?? 0) : 0;
       if (count === 0) await broker.world.clock.sleep(body.maxWaitMs);
       const part = {
@@ -100,7 +105,7 @@ export class ScriptedShares {
     const lastOffset = this.#nextOffset - 1;
     return {
       records: Buffer.from(builder.build()),
-      acquiredRecords: [{ firstOffset, lastOffset, deliveryCount: 1 }],
+      acquiredRecords: [{ firstOffset, lastOffset, deliveryCount: this.deliveryCount }],
     };
   }
 }

@@ -44,8 +44,6 @@ test('workers at any gateway do each task once, and none is delivered in vain', 
     .producer()
     .sendAll(values.map((value) => ({ topic: 'jobs', partition: value % 3, value: `${value}` })));
   const done: Task[] = [];
-  // The fetch of a worker that has left without tasks may bring more than the next one wants.
-  let hasOneLeft = false;
   const work = async (limit: number): Promise<void> => {
     for (let turn = limit; done.length < values.length; turn++) {
       const tasks = await receive(
@@ -53,8 +51,7 @@ test('workers at any gateway do each task once, and none is delivered in vain', 
         `limit=${limit}&timeout=500`,
       );
       assert.ok(tasks.length <= limit);
-      hasOneLeft ||= tasks.length === 0;
-      if (!hasOneLeft) for (const task of tasks) assert.equal(task.delivery_count, 1);
+      for (const task of tasks) assert.equal(task.delivery_count, 1);
       const answer = await acknowledge(gateways[(turn + 1) % 3] ?? assert.fail(), tasks);
       assert.equal(answer.status, 200, answer.text);
       done.push(...tasks);
@@ -103,6 +100,19 @@ test('the tasks of a gateway that has stopped go to another', async () => {
     patience,
   );
   assert.match(await other.fail('POST /topics/missing/queues/workers/receive'), /^40401/);
+});
+
+test('a task that a gateway has fetched for no worker uses up no attempt when it stops', async () => {
+  await using stage = await start();
+  const [stopped, other] = [await stage.gateway(), await stage.gateway()];
+  const producer = stage.client.producer();
+  await producer.send({ topic: 'jobs', partition: 0, value: '0' });
+  await acknowledge(stopped, await receive(stopped));
+  // The last fetch of a request is still under way when the request ends.
+  assert.deepEqual(await receive(stopped, 'timeout=0'), []);
+  await producer.send({ topic: 'jobs', partition: 0, value: '1' });
+  await stopped.close();
+  assert.partialDeepStrictEqual(await receive(other), [{ value: 1, delivery_count: 1 }]);
 });
 
 test('a member whose workers are gone leaves the partitions to the others, and keeps its tasks', async () => {

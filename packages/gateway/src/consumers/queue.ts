@@ -1,9 +1,14 @@
 /**
  * One member of a share group, for all workers of one user. It fetches only while a worker waits, and no more than
- * that one asks for, since each record that is fetched counts as a delivery. It takes from all partitions, so no
+ * that one asks for, and gives back what reaches no worker, so that it uses up no attempt. It takes from all partitions, so no
  * task waits for another member. And it is assigned some only while workers come, since Kafka's clients leave those alone.
  */
-import type { AcknowledgementResult, ShareConsumer, ShareRecord } from '@odradek/client';
+import type {
+  AcknowledgementResult,
+  ShareBatch,
+  ShareConsumer,
+  ShareRecord,
+} from '@odradek/client';
 import { HttpError } from '@odradek/rest';
 import type { Pooled } from '../access/pool.ts';
 import type { Session } from '../access/session.ts';
@@ -43,6 +48,8 @@ export class Queue implements Pooled {
   readonly #turns = new Turns();
   /** By partition and offset. The brokers limit how many records are locked. */
   readonly #tasks = new Map<string, Task>();
+  /** Taken from the consumer, and not yet in a response. */
+  readonly #unanswered = new Set<ShareRecord>();
   readonly #absence = setTimeout(() => this.#giveUpPartitions(), ABSENT_MS);
   #isSubscribed = false;
   #isEnded = false;
@@ -84,16 +91,19 @@ export class Queue implements Pooled {
   /** Resolves with the JSON of each task. */
   async receive(count: number, format: Format, wait: Wait): Promise<string[]> {
     const acquiring = this.#turns.run(() => this.#acquire(count, wait), wait);
-    const records = (await acquiring.finally(() => this.#absence.refresh())) ?? [];
+    const batches = (await acquiring.finally(() => this.#absence.refresh())) ?? [];
+    const records = batches.flatMap((batch) => [...batch]);
+    for (const record of records) this.#unanswered.add(record);
     // A fetch for a worker that has left may have brought more than this one wants.
-    for (const record of records.splice(count)) record.release();
+    this.#giveBack(records.splice(count));
     try {
       const texts = await Promise.all(records.map((record) => this.#membersOf(record, format)));
       if (wait.isCallerGone) throw new HttpError(400, 'The caller is gone.');
+      if (this.#isEnded && records.length > 0)
+        throw new HttpError(codes.unavailable, 'This gateway is stopping. Try again.');
       return records.map((record, index) => `{${texts[index]},"receipt":"${this.#hold(record)}"}`);
-    } catch (error) {
-      for (const record of records) record.release();
-      throw error;
+    } finally {
+      this.#giveBack(records);
     }
   }
 
@@ -115,11 +125,12 @@ export class Queue implements Pooled {
   async close(): Promise<void> {
     this.#isEnded = true;
     clearTimeout(this.#absence);
+    this.#giveBack(this.#unanswered);
     await this.#consumer.close().catch(() => undefined);
     for (const { answer } of this.#tasks.values()) answer?.reject(unknownReceipt());
   }
 
-  async #acquire(recordsMax: number, wait: Wait): Promise<ShareRecord[]> {
+  async #acquire(recordsMax: number, wait: Wait): Promise<readonly ShareBatch[]> {
     if (!this.#isSubscribed) this.#consumer.subscribe(this.#topic);
     this.#isSubscribed = true;
     const joinedByMs = performance.now() + JOIN_MS_MAX;
@@ -132,8 +143,13 @@ export class Queue implements Pooled {
       if (nowMs >= dueMs || wait.isCallerGone) return [];
       const timeoutMs = Math.min(dueMs - nowMs, POLL_MS);
       const batches = await this.#consumer.poll({ timeoutMs, recordsMax });
-      if (batches.length > 0) return batches.flatMap((batch) => [...batch]);
+      if (batches.length > 0) return batches;
     }
+  }
+
+  /** Those of them that no worker has got. */
+  #giveBack(records: Iterable<ShareRecord>): void {
+    for (const record of records) if (this.#unanswered.delete(record)) record.giveBack();
   }
 
   #giveUpPartitions(): void {
@@ -153,6 +169,7 @@ export class Queue implements Pooled {
     const place = `${record.partition}.${record.offset}`;
     const receipt = `${this.#gatewayId}.${deliveryCount++}.${place}`;
     const lockedUntilMs = performance.now() + this.lockMs;
+    this.#unanswered.delete(record);
     this.#forget(place);
     this.#tasks.set(place, { receipt, record, lockedUntilMs, answer: undefined });
     return receipt;

@@ -50,12 +50,33 @@ export function acknowledge(
   return { change, refusal: undefined };
 }
 
+/**
+ * Undoes the acquisition of the records in a range that the member has, since its application never saw
+ * them. Acquisitions are not stored, so neither is this, and it cannot fail.
+ */
+export function giveBack(
+  flight: InFlight,
+  memberId: string,
+  { firstOffset, lastOffset }: Pick<AcknowledgementBatch, 'firstOffset' | 'lastOffset'>,
+): void {
+  for (let i = flight.indexAt(firstOffset); i < flight.spans.length; i++) {
+    const span = flight.spans[i];
+    if (span === undefined || span.firstOffset > lastOffset) break;
+    if (span.state !== recordState.acquired || span.memberId !== memberId) continue;
+    const part = flight.cut(i, firstOffset, lastOffset);
+    if (part === undefined) break;
+    if (part !== span) i++;
+    end(flight, part, recordState.available);
+    part.deliveryCount--;
+  }
+}
+
 /** Releases all records that the member has acquired. */
 export function release(flight: InFlight, memberId: string, settings: ShareSettings): StateChange {
   const change = new StateChange(memberId);
   for (const span of flight.spans) {
     if (span.state !== recordState.acquired || span.memberId !== memberId) continue;
-    begin(flight, change, span, stateAfterRelease(span, settings));
+    begin(flight, change, span, noteRelease(span, settings));
   }
   return change;
 }
@@ -71,7 +92,7 @@ export function expire(
     if (span.state !== recordState.acquired || span.lockUntilMs > nowMs) continue;
     change ??= new StateChange('');
     // Not taken back if it cannot be stored: the lock has expired anyway.
-    end(flight, span, stateAfterRelease(span, settings));
+    end(flight, span, noteRelease(span, settings));
     change.spans.push(span);
     change.note(span);
   }
@@ -92,8 +113,9 @@ export function rollBack(
   for (const span of change.spans) {
     if (span.change !== change) continue;
     span.change = undefined;
+    span.isDropped = false;
     if (span.lockUntilMs <= nowMs) {
-      end(flight, span, stateAfterRelease(span, settings));
+      end(flight, span, noteRelease(span, settings));
       over.push(span);
     } else {
       flight.set(span, recordState.acquired);
@@ -205,7 +227,7 @@ function stateAfter(span: Span, type: number, settings: ShareSettings): RecordSt
     case acknowledgeType.accept:
       return recordState.acknowledged;
     case acknowledgeType.release:
-      return stateAfterRelease(span, settings);
+      return noteRelease(span, settings);
     case acknowledgeType.reject:
       return settings.deadLetters ? recordState.archiving : recordState.archived;
     default:
@@ -214,9 +236,10 @@ function stateAfter(span: Span, type: number, settings: ShareSettings): RecordSt
   }
 }
 
-/** A record that was delivered too often is archived. */
-function stateAfterRelease({ deliveryCount }: Span, settings: ShareSettings): RecordState {
-  if (deliveryCount < settings.deliveryCountLimit) return recordState.available;
+/** Returns the state after a release. A record that was delivered too often is archived. */
+function noteRelease(span: Span, settings: ShareSettings): RecordState {
+  if (span.deliveryCount < settings.deliveryCountLimit) return recordState.available;
+  span.isDropped = !settings.deadLetters;
   return settings.deadLetters ? recordState.archiving : recordState.archived;
 }
 

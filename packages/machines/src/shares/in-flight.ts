@@ -31,6 +31,8 @@ export class Span {
   readonly batch: DeliveredBatch;
   /** Whether a consumer has rejected it. */
   isRejected = false;
+  /** Whether it was archived for its delivery count, without a dead letter. */
+  isDropped = false;
   /** The change of its state that is being stored. Until that is done it cannot change again. */
   change: StateChange | undefined;
 
@@ -153,6 +155,8 @@ export class InFlight {
     rest.memberId = span.memberId;
     rest.lockUntilMs = span.lockUntilMs;
     rest.availableAtMs = span.availableAtMs;
+    rest.isRejected = span.isRejected;
+    rest.isDropped = span.isDropped;
     rest.change = span.change;
     span.change?.spans.push(rest);
     span.lastOffset = offset - 1;

@@ -16,6 +16,11 @@ export {
   type ShareStateWrite,
 } from './requests.ts';
 export type { ShareSettings } from './settings.ts';
-export { type DeadLetter, SharePartition, UnusableShareState } from './share-partition.ts';
+export {
+  type DeadLetter,
+  type DroppedRange,
+  SharePartition,
+  UnusableShareState,
+} from './share-partition.ts';
 export { redundantBelow, ShareStates } from './state.ts';
 export { type StateBatch } from './state-batches.ts';

@@ -1,7 +1,8 @@
 /**
  * A share partition against a model that knows every record by itself: whatever is fetched,
  * acknowledged, lost and stored in whatever order, each record is delivered to one member at a time,
- * at most as often as is allowed, and ends accepted, or given up for a reason.
+ * at most as often as is allowed, and ends accepted, or given up for a reason. A delivery that is given
+ * back unseen does not count, and each record that is dropped at the limit is reported once.
  */
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
@@ -18,6 +19,9 @@ interface Record {
   /** What the state will be once it is stored. */
   next: 'available' | 'done';
   accepted: number;
+  /** Whether it is released at the limit, which may still be taken back. */
+  isAtLimit: boolean;
+  isReported: boolean;
 }
 
 type Step =
@@ -36,6 +40,12 @@ type Step =
       readonly length: number;
       readonly kinds: readonly number[];
     }
+  | {
+      readonly type: 'give-back';
+      readonly member: string;
+      readonly first: number;
+      readonly length: number;
+    }
   | { readonly type: 'settle'; readonly stored: boolean }
   | { readonly type: 'pass'; readonly ms: number }
   | { readonly type: 'leave'; readonly member: string }
@@ -53,6 +63,8 @@ class Model {
     lockUntilMs: 0,
     next: 'available',
     accepted: 0,
+    isAtLimit: false,
+    isReported: false,
   }));
   readonly share: TrialShare;
   readonly storing: { readonly change: StateChange; readonly offsets: readonly number[] }[] = [];
@@ -70,6 +82,8 @@ class Model {
         return this.#fetch(step.member, step.max, step.limit);
       case 'acknowledge':
         return this.#acknowledge(step);
+      case 'give-back':
+        return this.#giveBack(step);
       case 'settle':
         return this.#settle(step.stored);
       case 'pass':
@@ -134,9 +148,19 @@ class Model {
       record.state = 'storing';
       const comesBack = type === acknowledgeType.release && record.count < LIMIT;
       record.next = comesBack ? 'available' : 'done';
+      record.isAtLimit = type === acknowledgeType.release && !comesBack;
       record.accepted = type === acknowledgeType.accept ? 1 : 0;
     }
     if (offsets.length > 0) this.storing.push({ change, offsets });
+  }
+
+  #giveBack({ member, first, length }: Extract<Step, { type: 'give-back' }>): void {
+    this.share.partition.giveBack(member, { firstOffset: first, lastOffset: first + length - 1 });
+    for (const record of this.records.slice(first, first + length)) {
+      if (record.state !== 'acquired' || record.member !== member) continue;
+      record.state = 'available';
+      record.count--;
+    }
   }
 
   #settle(stored: boolean): void {
@@ -152,7 +176,9 @@ class Model {
       } else if (record.lockUntilMs <= nowMs) {
         record.accepted = 0;
         record.state = record.count < LIMIT ? 'available' : 'done';
+        record.isAtLimit = record.count >= LIMIT;
       } else {
+        record.isAtLimit = false;
         record.accepted = 0;
         record.state = 'acquired';
       }
@@ -164,6 +190,7 @@ class Model {
     for (const record of this.records) {
       if (record.state !== 'acquired' || record.lockUntilMs > this.share.nowMs) continue;
       record.state = record.count < LIMIT ? 'available' : 'done';
+      record.isAtLimit = record.count >= LIMIT;
     }
   }
 
@@ -173,6 +200,7 @@ class Model {
       if (record.state !== 'acquired' || record.member !== member) continue;
       record.state = 'storing';
       record.next = record.count < LIMIT ? 'available' : 'done';
+      record.isAtLimit = record.count >= LIMIT;
       offsets.push(offset);
     }
     const change = this.share.partition.release(member);
@@ -183,12 +211,24 @@ class Model {
   #trim(by: number): void {
     this.logStart = Math.min(COUNT, this.logStart + by);
     this.share.partition.startAt(this.logStart);
-    for (const record of this.records.slice(0, this.logStart)) record.state = 'done';
+    for (const record of this.records.slice(0, this.logStart)) {
+      if (record.state === 'storing') record.isAtLimit = false;
+      record.state = 'done';
+    }
   }
 
   /** What must hold after each step. */
   check(): void {
     const { partition } = this.share;
+    for (const { firstOffset, lastOffset } of partition.takeDropped()) {
+      for (const record of this.records.slice(firstOffset, lastOffset + 1)) {
+        assert.ok(!record.isReported, 'a drop is reported once');
+        record.isReported = true;
+      }
+    }
+    for (const [offset, { state, isAtLimit, isReported }] of this.records.entries()) {
+      assert.equal(isReported, state === 'done' && isAtLimit, `the drop of ${offset}`);
+    }
     for (const { firstOffset, lastOffset, state, memberId, deliveryCount } of partition.inFlight) {
       for (let offset = firstOffset; offset <= lastOffset; offset++) {
         const record = this.records[offset];
@@ -268,6 +308,15 @@ const step: fc.Arbitrary<Step> = fc.oneof(
     arbitrary: fc.record({
       type: fc.constant('pass' as const),
       ms: fc.constantFrom(1, 200, 400, 700, 1_000),
+    }),
+  },
+  {
+    weight: 2,
+    arbitrary: fc.record({
+      type: fc.constant('give-back' as const),
+      member,
+      first: fc.nat(COUNT - 1),
+      length: fc.integer({ min: 1, max: COUNT }),
     }),
   },
   { weight: 1, arbitrary: fc.record({ type: fc.constant('leave' as const), member }) },

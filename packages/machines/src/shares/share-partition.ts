@@ -10,6 +10,7 @@ import {
   type AcknowledgementBatch,
   acknowledge,
   expire,
+  giveBack,
   release,
   rollBack,
 } from './acknowledgement.ts';
@@ -27,6 +28,12 @@ export interface DeadLetter {
   readonly cause: 'rejected' | 'delivered-too-often';
 }
 
+/** Records that were archived at the delivery limit, and get no dead letter. */
+export interface DroppedRange {
+  readonly firstOffset: number;
+  readonly lastOffset: number;
+}
+
 /** The stored state is invalid: the share partition cannot be served. */
 export class UnusableShareState extends Error {
   constructor(message: string) {
@@ -41,6 +48,7 @@ export class SharePartition {
   readonly #leaderEpoch: number;
   readonly #stateEpoch: number;
   #deadLetters: DeadLetter[] = [];
+  #dropped: DroppedRange[] = [];
   /** No acquisition lock expires earlier than this. */
   #nextLockMs: number = Number.POSITIVE_INFINITY;
   /** No released record may be delivered again earlier than this. */
@@ -137,6 +145,14 @@ export class SharePartition {
     return acknowledge(this.#flight, memberId, batches, this.#settings, nowMs);
   }
 
+  /** The member's application never saw these: they are available at once, and the delivery does not count. */
+  giveBack(
+    memberId: string,
+    range: Pick<AcknowledgementBatch, 'firstOffset' | 'lastOffset'>,
+  ): void {
+    giveBack(this.#flight, memberId, range);
+  }
+
   /** A member has left: releases its records. */
   release(memberId: string): StateChange {
     return release(this.#flight, memberId, this.#settings);
@@ -190,6 +206,14 @@ export class SharePartition {
     if (this.#deadLetters.length === 0) return this.#deadLetters;
     const taken = this.#deadLetters;
     this.#deadLetters = [];
+    return taken;
+  }
+
+  /** Records that were dropped since the last call. */
+  takeDropped(): readonly DroppedRange[] {
+    if (this.#dropped.length === 0) return this.#dropped;
+    const taken = this.#dropped;
+    this.#dropped = [];
     return taken;
   }
 
@@ -258,6 +282,8 @@ export class SharePartition {
   /** It is available again, perhaps after a rest, or given up. */
   #released(span: Span, nowMs: number): void {
     this.#noteDeadLetter(span);
+    const { firstOffset, lastOffset } = span;
+    if (span.isDropped) this.#dropped.push({ firstOffset, lastOffset });
     if (span.state !== recordState.available) return;
     this.#flight.mayHaveAvailable = true;
     const restMs = backoffOf(this.#settings, span.deliveryCount);

@@ -180,6 +180,8 @@ async function read(topic: string, count: number): Promise<Record<string, string
   return letters;
 }
 
+const logged: string[] = [];
+
 suite('share groups with a complete broker', () => {
   before(async () => {
     broker = await startBroker({
@@ -187,7 +189,9 @@ suite('share groups with a complete broker', () => {
         'share.coordinator.state.topic.num.partitions': '3',
         'group.share.min.record.lock.duration.ms': '1000',
         'errors.deadletterqueue.auto.create.topics.enable': 'true',
+        'metrics.http.listener': 'http://127.0.0.1:0',
       },
+      report: { level: 'warn', write: (line) => void logged.push(line) },
     });
     client = await TestClient.connect(broker.bootstrapServers);
   });
@@ -367,6 +371,23 @@ suite('share groups with a complete broker', () => {
       },
     ]);
     await until('the state is stored', async () => (await summaryOf('g13', topicId)) === 3);
+  });
+
+  test('records that are dropped at the delivery limit are logged and counted', async () => {
+    await configure('g15', { 'share.delivery.count.limit': '2' });
+    const { name, topicId } = await stage('g15', ['a', 'b', 'c']);
+    await using one = await member('one', 'g15', topicId);
+    await one.fetch();
+    assert.equal(await one.acknowledge(0, 2, [reject, release, release]), 0);
+    assert.deepEqual((await one.fetch()).acquired, ['1-2×2']);
+    for (const offset of [1, 2]) {
+      assert.equal(await one.acknowledge(offset, offset, [release]), 0);
+    }
+    const lines = logged.filter((line) => line.includes('g15'));
+    assert.equal(lines.length, 1);
+    assert.match(lines.join(), new RegExp(`dropped records.*${name}.*partition=0 offsets=1 `));
+    const metrics = await (await fetch(broker.metricsUrl ?? '')).text();
+    assert.match(metrics, /^odradek_sharegroup_records_dropped_total\{group="g15"\} 2$/m);
   });
 
   test('a group continues if its dead letter queue is unavailable', async () => {

@@ -5,7 +5,7 @@
  * Since: 1 batch size and number of records · 2 record limit (KIP-1206), renewed locks (KIP-1222).
  */
 
-import { type Encodable } from '@odradek/wire';
+import { type Encodable, hasUnseenTag, unseenTags } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode, errorMessage } from '@odradek/wire/errors';
 import { noTopic, topicNameOf } from '../../audit/details/topics.ts';
@@ -284,6 +284,7 @@ class Fetching {
       acquisitionLockTimeoutMs: partitions.settingsOf(this.#groupId).lockDurationMs,
       responses: [...this.#responses.values()],
       nodeEndpoints: this.#hints.nodes,
+      ...(hasUnseenTag(this.#request.unknownTags) && { unknownTags: unseenTags }),
     });
   }
 
