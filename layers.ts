@@ -125,7 +125,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/broker/src/main.ts': {
     purpose: 'The node on this machine: as a process, and inside another one.',
     imports: [
-      ...broker('config', 'process', 'storage', 'tier'),
+      ...broker('config', 'delays', 'process', 'storage', 'tier'),
       ...packages('broker', 'log/src/compaction-thread', 'object-store', 'world', 'world/src/node'),
     ],
     class: 'outside',
@@ -331,6 +331,14 @@ export const layers: Readonly<Record<string, Layer>> = {
     imports: [
       ...broker('config', 'hosting', 'metadata', 'replicas', 'report', 'site'),
       ...packages('client', 'log', 'machines', 'wire', 'world'),
+    ],
+    class: 'deterministic',
+  },
+  'packages/broker/src/delays': {
+    purpose: 'Delayed delivery: forwards the records of the staging partitions that this broker leads.',
+    imports: [
+      ...broker('config', 'replicas', 'report', 'shares'),
+      ...packages('client', 'log', 'wire', 'world'),
     ],
     class: 'deterministic',
   },
@@ -586,6 +594,7 @@ export const layers: Readonly<Record<string, Layer>> = {
   'packages/gateway': {
     purpose: 'Kafka over HTTP: producing, consumers, cursors, task queues and server-sent events.',
     imports: packages(
+      'client',
       'client/src/node',
       'client/src/schema-registry',
       'monitoring',
@@ -593,6 +602,7 @@ export const layers: Readonly<Record<string, Layer>> = {
       'rest',
       'schemas',
       'sql',
+      'wire',
       'world',
       'world/src/node',
       'world/src/text',

@@ -225,6 +225,15 @@ export class Broker {
     if (!this.config.static.roles.includes('broker')) return;
     parts.site.asking();
     parts.links.start();
+    parts.delays.start();
+  }
+
+  /** For tests with a single node: moves its time of day forward. */
+  advanceTime(ms: number): void {
+    if (!(Number.isSafeInteger(ms) && ms >= 0))
+      throw new RangeError(`advanceTime needs a whole number of milliseconds from 0 on, not ${ms}`);
+    this.#parts.clock.advance(ms);
+    this.#parts.delays.running?.wake();
   }
 
   /** Ends in order. Calling it again waits for the same end. */
@@ -240,6 +249,7 @@ export class Broker {
     parts.health.stop();
     parts.tier?.stop();
     parts.links.stop();
+    parts.delays.stop();
     parts.site.stop();
     parts.points.marker.stop();
     parts.security.stop();

@@ -35,6 +35,8 @@ export interface RunningBroker extends AsyncDisposable {
   readonly bootstrapServers: string;
   /** Where its metrics are, if `metrics.http.listener` is set. */
   readonly metricsUrl: string | undefined;
+  /** Moves the broker's time of day forward, so that delayed records become due. Retention follows it too. */
+  advanceTime(ms: number): void;
   stop(): Promise<void>;
 }
 
@@ -71,6 +73,7 @@ export async function startBroker(options: StartBrokerOptions = {}): Promise<Run
   return {
     bootstrapServers: broker.bootstrapServers,
     metricsUrl: broker.metricsUrl,
+    advanceTime: (ms) => broker.advanceTime(ms),
     stop: () => broker.stop(),
     [Symbol.asyncDispose]: () => broker.stop(),
   };
@@ -152,6 +155,7 @@ const ofMachine = {
   fetchText,
   lookUp,
   openTier,
+  openDelays: async () => (await import('./delays/delays.ts')).startDelays,
 } satisfies Partial<BrokerOptions>;
 /** Other threads see the machine's disk, and none that is in memory. */
 const withDisk = { ...ofMachine, compactInThread } satisfies Partial<BrokerOptions>;

@@ -35,6 +35,7 @@ import type { LookUp } from './quotas/address-limits.ts';
 import { ClientQuotas } from './quotas/client-quotas.ts';
 import { ConnectionRates } from './quotas/connection-rates.ts';
 import { ReplicaSet } from './replicas/replica-set.ts';
+import { DelayHost, type OpenDelays } from './report/delay-host.ts';
 import { healthMetrics } from './report/health-metrics.ts';
 import { comparisonMetrics, integrityMetrics } from './report/integrity-metrics.ts';
 import { LinkHost } from './report/link-host.ts';
@@ -78,6 +79,8 @@ export interface BrokerOptions extends NewCluster {
   readonly openTier?: (url: string) => Promise<MakeTier>;
   /** Loads what runs cluster links. Without it, this node copies nothing. */
   readonly openLinks?: (() => Promise<MakeLinks>) | undefined;
+  /** Loads what delivers delayed records. Without it, this node refuses them. */
+  readonly openDelays?: OpenDelays;
   /** Without it, topics with a schema contract refuse all records. */
   readonly schemas?: SchemaSource | undefined;
 }
@@ -128,6 +131,8 @@ export class NodeParts {
   readonly repairs: Repairs;
   readonly tier: Tier | undefined;
   readonly links: LinkHost;
+  readonly delays: DelayHost;
+  readonly clock: AgreedClock;
   readonly site: SiteStanding;
   readonly points: PointTaker;
 
@@ -158,6 +163,7 @@ export class NodeParts {
   private constructor(world: World, config: NodeConfig, opened: Opened, options: BrokerOptions) {
     const { storage, security, authorizer } = opened;
     this.world = world;
+    this.clock = opened.clock;
     this.#options = options;
     this.config = config;
     this.metrics = configuredRegistry(world, config);
@@ -219,6 +225,7 @@ export class NodeParts {
     const standing = (this.site = new SiteStanding(world, this.metadata));
     this.points = new PointTaker(world, { ...parts, ...this.transactions, replicas, standing });
     this.links = this.#makeLinks();
+    this.delays = this.#makeDelays();
     this.listeners = this.#makeListeners(opened.secured);
     this.#connect();
     this.#measure();
@@ -261,6 +268,14 @@ export class NodeParts {
     return new LinkHost(world, metadata, load);
   }
 
+  #makeDelays(): DelayHost {
+    const { world, config, metadata, replicas, site } = this;
+    const { openDelays = () => Promise.reject(new Error('it was started without it')) } =
+      this.#options;
+    const parts = { world, config, metadata, replicas, site, ownClient: () => this.ownClient };
+    return new DelayHost(parts, openDelays);
+  }
+
   #makeListeners(secured: ReadonlyMap<string, ListenerSecurity>): Listeners {
     return new Listeners(this.world, {
       broker: {
@@ -275,6 +290,7 @@ export class NodeParts {
         replicas: this.replicas,
         tier: this.tier,
         links: this.links,
+        delays: this.delays,
         site: this.site,
         points: this.points,
         contracts: new Contracts(this.world, this.#options.schemas),
@@ -321,6 +337,7 @@ export class NodeParts {
     this.metrics.addAll(refusalMetrics(this.replicas.refusedWrites));
     this.metrics.addAll(tierMetrics(this));
     this.metrics.addAll(linkMetrics(this));
+    this.metrics.addAll(this.delays.families());
     this.metrics.addAll(siteMetrics(this.site, this.config.static.roles.includes('broker')));
     this.metrics.addAll(this.forwarding.metrics.families());
     this.metrics.addAll(this.security.counts.families());

@@ -5,6 +5,7 @@
  */
 
 import { Broker, type BrokerInsides, standaloneSettings } from '@odradek/broker';
+import { startDelays } from '@odradek/broker/delays';
 import { linksWith } from '@odradek/broker/links';
 import { tierOn } from '@odradek/broker/tier';
 import { linkSetupOf } from '@odradek/operations/link-setup';
@@ -147,6 +148,7 @@ export class SimulatedNode {
       const broker = await Broker.open(world, this.#settings, {
         hostName: this.name,
         clusterId: this.#clusterId,
+        openDelays: async () => startDelays,
         openLinks: async () =>
           linksWith((link, settings) =>
             linkSetupOf(link, settings, { client: { requestTimeoutMs: 5000 } }),

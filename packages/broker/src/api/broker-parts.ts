@@ -17,6 +17,7 @@ import type { MetricRegistry } from '../metrics/registry.ts';
 import type { Peers } from '../peers/peers.ts';
 import type { ClientQuotas } from '../quotas/client-quotas.ts';
 import type { ReplicaSet } from '../replicas/replica-set.ts';
+import type { DelayHost } from '../report/delay-host.ts';
 import type { LinkHost } from '../report/link-host.ts';
 import type { TierStatus } from '../report/tier-metrics.ts';
 import type { Authorizer } from '../security/authorization.ts';
@@ -50,6 +51,7 @@ export interface BrokerParts extends TransactionParts {
   /** Tiered storage, if the node has a store. */
   readonly tier?: TierStatus | undefined;
   readonly links: LinkHost;
+  readonly delays: DelayHost;
   /** The role of this cluster in a pair of sites. */
   readonly site: SiteStanding;
   readonly points: PointTaker;

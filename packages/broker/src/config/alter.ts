@@ -30,6 +30,7 @@ import {
 } from './operations.ts';
 import { checkClientMetrics, checkGroupConfigs } from './resource-checks.ts';
 import { resourceType } from './resources.ts';
+import { checkStagingConfigs } from './staging-topics.ts';
 import { checkTopicConfigs } from './topic-checks.ts';
 import { topicConfigs } from './topic-configs.ts';
 
@@ -274,6 +275,7 @@ function checkResult(
   }
   switch (alteration.resourceType) {
     case resourceType.topic:
+      checkStagingConfigs(resourceName, result);
       checkTopicConfigs(config.values, result, existing);
       break;
     case resourceType.group:

@@ -7,6 +7,7 @@
  * Spec: KIP-226.
  */
 import type { LogConfig } from '@odradek/log';
+import { targetTopicOf } from '@odradek/wire/delays';
 import type { Report } from '@odradek/world';
 import type { ValueOf } from '@odradek/world/settings';
 import { brokerWarnings, checkBroker } from './broker-checks.ts';
@@ -21,6 +22,7 @@ import { LogLevels } from './log-levels.ts';
 import { misspeltSettings } from './misspelt.ts';
 import { resourceType, type StoredConfigs } from './resources.ts';
 import { unknownSettings, zooKeeperSettings } from './sources.ts';
+import { stagingConfigs } from './staging-topics.ts';
 import { inheritedByTopics } from './synonyms.ts';
 import { TopicValues } from './topic-values.ts';
 
@@ -171,10 +173,16 @@ export class NodeConfig {
 
   topic(name: string): TopicValues {
     // Most topics have no settings of their own, and share one object.
-    const key = this.#stored(resourceType.topic, name) === undefined ? '' : name;
+    const isStaging = targetTopicOf(name) !== undefined;
+    const key = isStaging || this.#stored(resourceType.topic, name) !== undefined ? name : '';
     let values = this.#topics.get(key);
     if (values === undefined) {
-      values = this.#readable(resourceType.topic, key, (own) => new TopicValues(this.#values, own));
+      values = this.#readable(
+        resourceType.topic,
+        key,
+        (own) =>
+          new TopicValues(this.#values, isStaging ? new Map([...own, ...stagingConfigs]) : own),
+      );
       this.#topics.set(key, values);
     }
     return values;

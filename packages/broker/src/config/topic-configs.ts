@@ -206,6 +206,12 @@ export const topicConfigs = {
     update: 'cluster-wide',
     documentation: 'Whether share groups may send their dead letters to this topic.',
   }),
+  'delayed.delivery.enable': boolean(true, 'LOW', {
+    update: 'cluster-wide',
+    internal: true,
+    documentation:
+      'For a staging topic, whether its records are delivered when they are due. Otherwise they go on waiting.',
+  }),
   ...schemaContractConfigs,
   'internal.segment.bytes': int(null, 'MEDIUM', {
     update: 'cluster-wide',

@@ -8,6 +8,7 @@ import type { AbortSignalLike, Clock, Timer } from '@odradek/world';
 export class AgreedClock implements Clock {
   readonly #machine: Clock;
   readonly #time = new AgreedTime();
+  #advancedMs = 0;
 
   constructor(machine: Clock) {
     this.#machine = machine;
@@ -15,7 +16,11 @@ export class AgreedClock implements Clock {
 
   /** The machine's own time of day. */
   get ownMs(): number {
-    return this.#machine.nowMs();
+    return this.#machine.nowMs() + this.#advancedMs;
+  }
+
+  advance(ms: number): void {
+    this.#advancedMs += ms;
   }
 
   /** The brokers disagree, and no majority says who is right. */
@@ -38,7 +43,7 @@ export class AgreedClock implements Clock {
   }
 
   nowMs(): number {
-    const ownMs = this.#machine.nowMs();
+    const { ownMs } = this;
     return this.#time.isKnown ? this.#time.timeOf(ownMs, this.#machine.monotonicMs()) : ownMs;
   }
 

@@ -8,6 +8,7 @@ import {
 import type { Random } from '@odradek/world';
 import { ConfigError } from '../config/config-error.ts';
 import type { NodeConfig } from '../config/node-config.ts';
+import { checkStagingConfigs } from '../config/staging-topics.ts';
 import { checkTopicConfigs } from '../config/topic-checks.ts';
 
 const nothing: ReadonlyMap<string, string> = new Map();
@@ -37,8 +38,9 @@ export function clusterRules(
       return config.static.get('unclean.leader.election.enable');
     },
     supportedFeatures: featuresOf(config),
-    topicConfigRefusal: (_topic, configs) => {
+    topicConfigRefusal: (topic, configs) => {
       try {
+        checkStagingConfigs(topic, configs);
         checkTopicConfigs(config.values, configs, nothing);
         return undefined;
       } catch (error) {

@@ -15,6 +15,7 @@ import {
   newReconciliation,
   type Reconciliation,
 } from '@odradek/machines/replication';
+import { targetTopicOf } from '@odradek/wire/delays';
 import { errorCode } from '@odradek/wire/errors';
 import type { RemotePartState } from '@odradek/wire/records';
 import { DiskError, isShortage } from '@odradek/world';
@@ -48,6 +49,8 @@ export class Replica implements Flushable {
   readonly partition: number;
   /** One of Kafka's own topics: clients may read it, and only coordinators write. */
   readonly internal: boolean;
+  /** Delayed records wait in it. */
+  readonly isStaging: boolean;
   /** The options for a client's batch: the same object for each. */
   clientAppend: AppendOptions;
   /** The schemas that the topic's records must have. */
@@ -102,6 +105,7 @@ export class Replica implements Flushable {
     this.topicId = identity.topicId;
     this.partition = identity.partition;
     this.internal = isInternalTopic(identity.topic);
+    this.isStaging = targetTopicOf(identity.topic) !== undefined;
     this.clientAppend = { origin: 'client', leaderEpoch };
     this.#log = log;
     this.#turn = turn;

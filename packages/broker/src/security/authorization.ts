@@ -15,6 +15,7 @@ import {
   type ClusterEntryOf,
   type ClusterState,
 } from '@odradek/machines/cluster';
+import { targetTopicOf } from '@odradek/wire/delays';
 import type { Report } from '@odradek/world';
 import type { BrokerValues } from '../config/broker-values.ts';
 import { ConfigError } from '../config/config-error.ts';
@@ -152,6 +153,9 @@ export class Authorizer {
   /** Without a connection that caches the decision. */
   allowsOnce(asker: Asker, permission: Permission): boolean {
     if (this.#superUsers.has(asker.principal)) return true;
+    // What waits in a staging topic becomes a record of its target, so the rights are the same.
+    const target = permission.resourceType === 'Topic' && targetTopicOf(permission.resourceName);
+    if (target) return this.allowsOnce(asker, { ...permission, resourceName: target });
     const action = {
       operation: operationCode[permission.operation],
       resourceType: resourceTypeCode[permission.resourceType],

@@ -3,6 +3,7 @@
  *
  * Spec: KIP-195.
  */
+import { targetTopicOf } from '@odradek/wire/delays';
 import { errorCode, errorMessage } from '@odradek/wire/errors';
 import type { Decision, Immutable } from '../machine.ts';
 import { isActive, usableBrokers } from './brokers.ts';
@@ -98,7 +99,10 @@ function replicasFor(
       `The topic ${name} currently has ${now} partition(s); ${count} would not be an increase.`,
     );
   }
-  const harm = FIXED_TOPICS.get(name);
+  const harm =
+    targetTopicOf(name) === undefined
+      ? FIXED_TOPICS.get(name)
+      : 'a cancellation would miss the records of its key';
   if (harm !== undefined)
     return invalid(`The topic ${name} must keep its ${now} partition(s): ${harm}.`);
   const additional = count - now;

@@ -6,6 +6,7 @@
  *
  * Spec: KIP-4 (CreateTopics), KIP-516 (topic ids), KIP-525 (topic configuration in the answer).
  */
+import { stagingTopicOf } from '@odradek/wire/delays';
 import { errorCode, errorMessage } from '@odradek/wire/errors';
 import type { Decision, Immutable } from '../machine.ts';
 import { isActive, usableBrokers } from './brokers.ts';
@@ -110,6 +111,15 @@ export function deleteTopics(
     entries.push({ type: 'removeTopicRecord', topicId });
     return { topicId, ...success };
   });
+  // Its delayed records must not arrive in a later topic of the same name.
+  const removed = new Set(
+    topics.flatMap(({ topicId, errorCode: code }) => (code === errorCode.NONE ? topicId : [])),
+  );
+  for (const id of removed) {
+    const staging = state.topics.get(stagingTopicOf(state.topicsById.get(id)?.name ?? ''));
+    if (staging !== undefined && !removed.has(staging.id))
+      entries.push({ type: 'removeTopicRecord', topicId: staging.id });
+  }
   return { entries, reply: { topics } };
 }
 

@@ -90,6 +90,10 @@ export class NodeWithServices {
     return this.#broker.listeningAddresses;
   }
 
+  advanceTime(ms: number): void {
+    this.#broker.advanceTime(ms);
+  }
+
   /** The services first, since they need the broker to finish their work. */
   async stop(): Promise<void> {
     this.#stopping.abort();

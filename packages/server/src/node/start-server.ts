@@ -20,6 +20,8 @@ export interface RunningServer extends AsyncDisposable {
   readonly gatewayUrl: string;
   /** Also for PostgreSQL's clients. */
   readonly sqlUrl: string;
+  /** Moves the node's time of day forward, so that delayed records become due. Retention follows it too. */
+  advanceTime(ms: number): void;
   stop(): Promise<void>;
 }
 
@@ -44,6 +46,7 @@ export async function startServer(options: StartServerOptions = {}): Promise<Run
     consoleUrl: urlOf('console.listener'),
     gatewayUrl: urlOf('gateway.listener'),
     sqlUrl: urlOf('sql.listener'),
+    advanceTime: (ms) => node.advanceTime(ms),
     stop: () => node.stop(),
     [Symbol.asyncDispose]: () => node.stop(),
   };

@@ -9,7 +9,9 @@
 import type { ClusterReplyOf, NewTopic } from '@odradek/machines/cluster';
 import { encodeRequestFrame } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
+import { targetTopicOf } from '@odradek/wire/delays';
 import type { NodeConfig } from '../../config/node-config.ts';
+import { stagingConfigs } from '../../config/staging-topics.ts';
 import {
   internalTopicShape,
   isCoordinatorsTopic,
@@ -22,6 +24,7 @@ type Made = ClusterReplyOf<'createTopics'>;
 
 /** The latest version that all controllers support. */
 const API_VERSION = 7;
+const IN_SYNC = 'min.insync.replicas';
 /** The length field before a request. */
 const LENGTH_SIZE = 4;
 
@@ -36,6 +39,30 @@ export function topicForAutoCreation(config: NodeConfig, name: string): NewTopic
       : -1,
     assignments: [],
     configs: [],
+  };
+}
+
+/** `undefined` unless the name is that of the staging topic for a topic to which the client may write. */
+export function stagingTopicFor(
+  name: string,
+  context: RequestContext,
+  { metadata, config, authorizer }: BrokerParts,
+): NewTopic | undefined {
+  const target = metadata.state.topics.get(targetTopicOf(name) ?? '');
+  if (target === undefined || target.name.startsWith('__')) return undefined;
+  if (authorizer?.allows(context, 'Write', 'Topic', name) === false) return undefined;
+  const values = config.topic(target.name);
+  const inherited = values.isOwn(IN_SYNC) ? [[IN_SYNC, String(values.get(IN_SYNC))] as const] : [];
+  return {
+    name,
+    numPartitions: target.partitions.length,
+    // A partition that is being moved has more.
+    replicationFactor: Math.min(...target.partitions.map(({ replicas }) => replicas.length)),
+    assignments: [],
+    configs: [...stagingConfigs, ...inherited].map(([setting, value]) => ({
+      name: setting,
+      value,
+    })),
   };
 }
 

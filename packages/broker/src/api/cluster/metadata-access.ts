@@ -6,6 +6,7 @@
 import { isInternalTopic } from '@odradek/machines/cluster';
 import { type Encodable, ZERO_UUID } from '@odradek/wire';
 import type * as wire from '@odradek/wire/definitions';
+import { targetTopicOf } from '@odradek/wire/delays';
 import type { AccessTo } from '../access/access.ts';
 import { split, topicCode, whenAnswered } from '../access/refusals.ts';
 import type { Check, Result } from '../handler.ts';
@@ -78,7 +79,11 @@ function byName(
     access.mightCluster('Create');
   const made = split(
     seen.allowed,
-    ({ name }) => mayMake || known.has(name ?? '') || access.may('Create', 'Topic', name ?? ''),
+    ({ name }) =>
+      mayMake ||
+      known.has(name ?? '') ||
+      targetTopicOf(name ?? '') !== undefined ||
+      access.may('Create', 'Topic', name ?? ''),
   );
   if (seen.refused.length === 0 && made.refused.length === 0) return finished(request);
   const refused: ShownTopic[] = [...new Set(made.refused.map(({ name }) => name))].map((name) => ({

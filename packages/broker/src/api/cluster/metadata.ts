@@ -8,6 +8,7 @@
  */
 
 import { type Immutable } from '@odradek/machines';
+import type { NewTopic } from '@odradek/machines/cluster';
 import {
   type ClusterReplyOf,
   isInternalTopic,
@@ -17,6 +18,7 @@ import {
 } from '@odradek/machines/cluster';
 import { type Encodable, ZERO_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
+import { targetTopicOf } from '@odradek/wire/delays';
 import { errorCode } from '@odradek/wire/errors';
 import { type Outcome } from '../../audit/outcome.ts';
 import { type RequestContext } from '../../requests/request-context.ts';
@@ -29,7 +31,7 @@ import { type BrokerParts } from '../broker-parts.ts';
 import { closeAfterAnswer, closeIfAskedAgain } from '../cut-off.ts';
 import { handler } from '../handler.ts';
 import { whenLed, whenLossIsNoticed } from '../when-led.ts';
-import { createElsewhere, topicForAutoCreation } from './auto-creation.ts';
+import { createElsewhere, stagingTopicFor, topicForAutoCreation } from './auto-creation.ts';
 import { checkMetadata } from './metadata-access.ts';
 import { endPointOf, offlineReplicas, visibleLeader, visibleReplicas } from './partition-view.ts';
 
@@ -206,12 +208,19 @@ function creationFor(
   broker: BrokerParts,
 ): Promise<Creation> | undefined {
   if (isRefused(request, context) || isAllTopics(request, context)) return undefined;
-  if (!request.allowAutoTopicCreation || idsOf(request).length > 0) return undefined;
+  if (idsOf(request).length > 0) return undefined;
   const { topics } = broker.metadata.state;
   const missing = namesOf(request).filter((name) => !topics.has(name));
   const legal = missing.filter((name) => topicNameRefusal(name) === undefined);
-  if (legal.length === 0 || !broker.config.get('auto.create.topics.enable')) return undefined;
-  const wanted = legal.map((name) => topicForAutoCreation(broker.config, name));
+  if (legal.length === 0) return undefined;
+  const staging = legal.flatMap((name) => stagingTopicFor(name, context, broker) ?? []);
+  // The client asks again for the others.
+  if (staging.length > 0) return createStaging(staging, context, broker);
+  const plain = legal.filter((name) => targetTopicOf(name) === undefined);
+  const mayCreate =
+    request.allowAutoTopicCreation && broker.config.get('auto.create.topics.enable');
+  if (plain.length === 0 || !mayCreate) return undefined;
+  const wanted = plain.map((name) => topicForAutoCreation(broker.config, name));
   // The controller checks the client's permissions and audits the request.
   if (broker.forwarding.isElsewhere) return createElsewhere(wanted, context, broker);
   const admits = broker.quotas.mutationPermit(context, { strict: true })?.admits;
@@ -221,6 +230,17 @@ function creationFor(
       broker.audit?.administered(context, 'Create', automaticallyMade(made));
       return made;
     });
+}
+
+/** The broker creates them in its own name, since the client needs no right to create topics. */
+async function createStaging(
+  topics: readonly NewTopic[],
+  context: RequestContext,
+  { metadata, audit }: BrokerParts,
+): Promise<Creation> {
+  const made = await metadata.submit({ type: 'createTopics', topics, validateOnly: false });
+  audit?.administered(context, 'Create', automaticallyMade(made));
+  return made;
 }
 
 function* automaticallyMade({ topics }: Creation): Generator<Outcome> {

@@ -190,6 +190,15 @@ export class Production implements BatchAppender {
   /** Returns an error code if the batch does not get as far as the log. */
   #tryAppend(replica: Replica, records: Buffer, options: AppendOptions): AppendResult | number {
     if (this.#request.acks === ALL && replica.lacksInSync) return errorCode.NOT_ENOUGH_REPLICAS;
+    if (replica.isStaging) {
+      const inspector = this.#broker.delays.running?.checkOf(
+        replica,
+        this.#request.transactionalId,
+      );
+      // Producers retry this error, and the code is being loaded.
+      if (inspector === undefined) return errorCode.NOT_LEADER_OR_FOLLOWER;
+      options = { ...options, inspector };
+    }
     const result = replica.append(records, options);
     return result.duplicate && followsEndedTransaction(replica, records)
       ? errorCode.OUT_OF_ORDER_SEQUENCE_NUMBER

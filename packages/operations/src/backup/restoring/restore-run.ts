@@ -1,7 +1,9 @@
 /** The steps of a restore, in an order in which no connector or view starts before all that it needs is there. */
+import { targetTopicOf } from '@odradek/wire/delays';
 import { Progress } from '../../context/progress.ts';
 import { VIEWS_FLAG } from '../../topics/views.ts';
 import type { Job } from '../job.ts';
+import type { Configs } from '../manifest.ts';
 import { restoreAccess, restoreGroups, setConfigs } from './state.ts';
 import { type CheckedPlan, fillTopics, prepareTopics } from './topics.ts';
 import { removeMarks, setMarks } from './unfinished.ts';
@@ -11,6 +13,8 @@ const workFlags: ReadonlyMap<string, string> = new Map([
   ['connect-configs', 'connect.has.connectors'],
   ['sql-catalog', VIEWS_FLAG],
 ]);
+
+const DELIVERS = 'delayed.delivery.enable';
 
 /** It replaces no record. After an interruption, the same plan continues the restore. */
 export async function runRestore(job: Job, plan: CheckedPlan): Promise<void> {
@@ -23,6 +27,7 @@ export async function runRestore(job: Job, plan: CheckedPlan): Promise<void> {
   }
   const ids = await prepareTopics(job, plan);
   await setMarks(job, plan);
+  await setDelivery(job, plan, () => 'false');
   const progress = new Progress(
     job,
     topics.flatMap(({ partitions }) => partitions).length,
@@ -42,5 +47,17 @@ export async function runRestore(job: Job, plan: CheckedPlan): Promise<void> {
       await setConfigs(job, { type: 'broker', name: '', configs: { [flag]: 'true' } });
   // Late, since ACLs and quotas may also apply to this command.
   await restoreAccess(job, plan);
+  await setDelivery(job, plan, (configs) => configs[DELIVERS] ?? 'true');
   await removeMarks(job, plan);
+}
+
+/** The brokers would write to a staging topic and to its target while those are being filled. */
+async function setDelivery(
+  job: Job,
+  { topics }: CheckedPlan,
+  valueOf: (configs: Configs) => string,
+): Promise<void> {
+  for (const { name, configs } of topics)
+    if (targetTopicOf(name) !== undefined)
+      await setConfigs(job, { type: 'topic', name, configs: { [DELIVERS]: valueOf(configs) } });
 }

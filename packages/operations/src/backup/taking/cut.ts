@@ -10,6 +10,7 @@ import {
   type TopicPartition,
 } from '@odradek/client/any-world';
 import { RESTORE_GROUP } from '@odradek/wire/backup-mark';
+import { targetTopicOf } from '@odradek/wire/delays';
 import { assert } from '@odradek/world/assert';
 import { some } from '@odradek/world/text';
 import { OperationError } from '../../context/errors.ts';
@@ -71,6 +72,8 @@ export async function takeCut(job: Job): Promise<Cut> {
   const data = await offsetsOf(job, topics, SpecialTime.latest);
   const schemas = await offsetsOf(job, topics, SpecialTime.latest);
   const endsOf = (topic: string): Offsets => {
+    // Its checkpoints say which records have been delivered.
+    if (targetTopicOf(topic) !== undefined) return offsets;
     // Any of the three is right for a user's topic, so a mere suggestion is enough.
     const candidates = [roles.roleOf(topic), roles.suggestedRoleOf(topic)];
     const role = candidates.find((each) => each === 'connect-offsets' || each === 'schemas');

@@ -1,0 +1,134 @@
+/** What a node knows of delayed delivery. Its code is loaded with the first staging topic. */
+import type { RecordInspector } from '@odradek/log';
+import { targetTopicOf } from '@odradek/wire/delays';
+import type { World } from '@odradek/world';
+import type { NodeConfig } from '../config/node-config.ts';
+import type { Metadata } from '../metadata/metadata.ts';
+import type { MetricFamily } from '../metrics/registry.ts';
+import type { Replica } from '../replicas/replica.ts';
+import type { ReplicaSet } from '../replicas/replica-set.ts';
+import type { OutgoingSecurity } from '../security/outgoing.ts';
+
+export interface DelayParts {
+  readonly world: World;
+  readonly config: NodeConfig;
+  readonly metadata: Metadata;
+  readonly replicas: Pick<ReplicaSet, 'byName'>;
+  readonly site: { readonly sendsClientsAway: boolean; onChange(listener: () => void): () => void };
+  readonly stagingTopics: ReadonlySet<string>;
+  readonly ownClient: () => OutgoingSecurity & { readonly bootstrapServers: string };
+}
+
+/** Of one staging partition. */
+export interface DelayReport {
+  /** The target. */
+  readonly topic: string;
+  readonly waitingCount: number;
+  readonly behindMs: number;
+  readonly deliveredCount: number;
+  readonly refusedCount: number;
+}
+
+export interface RunningDelays {
+  readonly reports: readonly DelayReport[];
+  checkOf(replica: Replica, transactionalId: string | null): RecordInspector;
+  /** The time of day has been moved. */
+  wake(): void;
+  stop(): void;
+}
+
+export type OpenDelays = () => Promise<(parts: DelayParts) => RunningDelays>;
+
+export class DelayHost {
+  running: RunningDelays | undefined;
+  readonly #parts: DelayParts;
+  readonly #open: OpenDelays;
+  readonly #topics = new Set<string>();
+  #state: 'unused' | 'loaded' | 'stopped' = 'unused';
+  #stopListening: (() => void) | undefined;
+
+  constructor(parts: Omit<DelayParts, 'stagingTopics'>, open: OpenDelays) {
+    this.#parts = { ...parts, stagingTopics: this.#topics };
+    this.#open = open;
+  }
+
+  start(): void {
+    const { metadata } = this.#parts;
+    for (const name of metadata.state.topics.keys()) this.#note(name);
+    this.#stopListening = metadata.onChange(({ partitions, deletedTopics }) => {
+      for (const { name } of deletedTopics) this.#topics.delete(name);
+      for (const id of partitions.keys()) this.#note(metadata.state.topicsById.get(id)?.name ?? '');
+    });
+  }
+
+  stop(): void {
+    this.#state = 'stopped';
+    this.#stopListening?.();
+    this.running?.stop();
+  }
+
+  families(): MetricFamily[] {
+    const family = (
+      name: string,
+      type: 'gauge' | 'counter',
+      help: string,
+      valueOf: (reports: readonly DelayReport[]) => number,
+    ): MetricFamily => ({
+      ...{ name: `odradek_delayed_${name}`, type, help },
+      samples: () =>
+        Array.from(
+          Map.groupBy(this.running?.reports ?? [], ({ topic }) => topic),
+          ([topic, reports]) => ({
+            labels: { topic },
+            value: valueOf(reports),
+          }),
+        ),
+    });
+    const sum =
+      (count: 'waitingCount' | 'deliveredCount' | 'refusedCount') =>
+      (reports: readonly DelayReport[]) =>
+        reports.reduce((total, report) => total + report[count], 0);
+    return [
+      family(
+        'waiting_records',
+        'gauge',
+        'Delayed records and schedules that wait, with cancelled ones until they are due; NaN while they are counted.',
+        sum('waitingCount'),
+      ),
+      family(
+        'behind_seconds',
+        'gauge',
+        'For how long the delivery of delayed records has not caught up with the clock.',
+        (reports) => Math.max(...reports.map(({ behindMs }) => behindMs / 1000)),
+      ),
+      family(
+        'delivered_records_total',
+        'counter',
+        'Delayed records that have been delivered.',
+        sum('deliveredCount'),
+      ),
+      family(
+        'refused_records_total',
+        'counter',
+        'Times that a topic has refused a delayed record, which goes on waiting.',
+        sum('refusedCount'),
+      ),
+    ];
+  }
+
+  #note(topic: string): void {
+    if (targetTopicOf(topic) === undefined) return;
+    this.#topics.add(topic);
+    if (this.#state !== 'unused') return;
+    this.#state = 'loaded';
+    this.#open().then(
+      (start) => {
+        if (this.#state === 'loaded') this.running = start(this.#parts);
+      },
+      (error: unknown) =>
+        this.#parts.world.report.error('delayed delivery cannot run on this node', {
+          reason: String(error),
+        }),
+    );
+  }
+}
