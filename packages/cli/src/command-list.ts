@@ -54,6 +54,19 @@ export const commands: CommandList = {
     'Deletes committed offsets of a group',
     async () => (await import('./commands/groups/delete-offsets.ts')).groupsDeleteOffsets,
   ],
+  'jobs list': ['Lists job queues', async () => (await import('./commands/jobs/list.ts')).jobsList],
+  'jobs failed': [
+    'Lists the failed jobs of a queue',
+    async () => (await import('./commands/jobs/failed.ts')).jobsFailed,
+  ],
+  'jobs retry': [
+    'Adds failed jobs to their queue again',
+    async () => (await import('./commands/jobs/retry.ts')).jobsRetry,
+  ],
+  'jobs remove': [
+    'Removes failed jobs',
+    async () => (await import('./commands/jobs/remove.ts')).jobsRemove,
+  ],
   'configs describe': [
     'Shows settings',
     async () => (await import('./commands/configs/describe.ts')).configsDescribe,
