@@ -139,7 +139,12 @@ test('a ticket works at any gateway, for its topics and keys only, and is in no 
   const refusals = [
     other.fail(`GET /events?topic=a&key=theirs&ticket=${ticket}`),
     other.fail(`GET /events?topic=a,b&ticket=${ticket}`),
-    other.fail(`POST /topics/a?ticket=${ticket}`, { body: { records: [{ key: 'theirs' }] } }),
+    other.fail(`POST /topics/a?ticket=${ticket}`, {
+      body: { records: [{ key: 'theirs', value: 1 }] },
+    }),
+    other.fail(`POST /topics/a/partitions/0?ticket=${ticket}`, { body }),
+    other.fail(`POST /topics/a/record?ticket=${ticket}&key=theirs`, { body }),
+    other.fail(`POST /topics/a/record?ticket=${ticket}&key=mine&partition=0`, { body }),
     other.fail(`POST /topics/a?ticket=${ticket}`, { body: { records: [{ value: 1 }] } }),
     other.fail(`POST /tickets?ticket=${ticket}`, { body: { read: ['b'] } }),
     other.fail(`GET /events?topic=a&ticket=${await ticketOf(issuer, { read: ['a'] }, 'bob')}`),

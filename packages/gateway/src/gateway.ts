@@ -1,14 +1,19 @@
 /** The service: it puts the parts together, and looks after them once a second. */
 import type { IncomingMessage, ServerResponse } from 'node:http';
+import { Client } from '@odradek/client';
 import { type AccessControl, addressOf, type HttpService, Reply, Router } from '@odradek/rest';
 import { AuditTrail } from './access/audit-trail.ts';
 import { Pool, type Pooled } from './access/pool.ts';
+import { clientOptionsOf } from './access/session.ts';
 import { Sessions } from './access/sessions.ts';
 import { Tickets } from './access/tickets.ts';
 import { errorJson, isTemporary } from './base/errors.ts';
 import { limits } from './base/limits.ts';
-import type { GatewayOptions, GatewayParts } from './base/options.ts';
+import type { GatewayOptions, GatewayParts, KeyLog } from './base/options.ts';
 import { PageCache } from './feeds/pages.ts';
+import { KeyIndex } from './idempotency/key-index.ts';
+import { KeyTopic } from './idempotency/key-topic.ts';
+import { KeyedWriter } from './idempotency/keyed-writer.ts';
 import { EventStreams, retryReply } from './push/event-stream.ts';
 import { routes } from './routes.ts';
 import { Counts } from './routing/metrics.ts';
@@ -26,12 +31,16 @@ export class Gateway implements HttpService {
   readonly #shared: Shared;
   readonly #pools: readonly Pick<Pool<Pooled>, 'sweep' | 'close'>[];
   readonly #audit: AuditTrail;
+  readonly #keyLog: KeyLog;
   readonly #router: Router<Shared>;
   readonly #timer = setInterval(() => this.#sweep(), SWEEP_MS);
 
   constructor(options: GatewayOptions, parts: GatewayParts) {
     const poolOf = <Item extends Pooled>(what: string, countMax: number, idleMs: number) =>
       new Pool<Item>({ what, countMax, idleMs });
+    this.#keyLog =
+      parts.keyLog ?? new KeyTopic(() => new Client(clientOptionsOf(options)), parts.report);
+    const keys = new KeyIndex(this.#keyLog, parts.report, limits.keyBytes);
     const shared: Shared = {
       sessions: new Sessions(options),
       tickets: new Tickets(() => parts.secret()),
@@ -42,6 +51,8 @@ export class Gateway implements HttpService {
       subscriptions: poolOf('SQL subscriptions', limits.subscriptions, LINGER_MS / 6),
       pages: new PageCache(),
       streams: new EventStreams(),
+      keys,
+      keyed: new KeyedWriter(keys),
       counts: new Counts(),
     };
     this.#shared = shared;
@@ -53,6 +64,7 @@ export class Gateway implements HttpService {
       report: parts.report,
       access: this.#access(),
       contentTypes,
+      inflatesBodies: true,
       origins: options.origins ?? [],
       // Confluent Cloud has the v3 API under this prefix.
       rewrite: (url) => (url.startsWith('/kafka/v3/') ? url.slice('/kafka'.length) : url),
@@ -79,6 +91,7 @@ export class Gateway implements HttpService {
     this.#shared.streams.close();
     await Promise.all(this.#pools.map((pool) => pool.close()));
     await this.#shared.sessions.close();
+    await this.#keyLog.close();
     this.#audit.flush();
   }
 
@@ -104,7 +117,7 @@ export class Gateway implements HttpService {
   }
 
   #sweep(): void {
-    const { sessions, streams, pages } = this.#shared;
-    for (const each of [streams, ...this.#pools, sessions, pages, this.#audit]) each.sweep();
+    const { sessions, streams, pages, keys } = this.#shared;
+    for (const each of [streams, ...this.#pools, sessions, pages, keys, this.#audit]) each.sweep();
   }
 }

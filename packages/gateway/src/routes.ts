@@ -1,6 +1,7 @@
 /** All routes, and those that are about the gateway itself. */
 import { openApi, Reply, routeFor } from '@odradek/rest';
 import * as z from 'zod/mini';
+import { bodyRoutes } from './api/bodies.ts';
 import { cursorRoutes } from './api/cursors.ts';
 import { pushRoutes } from './api/events.ts';
 import { queueRoutes } from './api/queues.ts';
@@ -43,7 +44,9 @@ export const routes: readonly GatewayRoute[] = [
     handle: (_, { shared }) =>
       new Reply(200, metricsText(shared), { 'content-type': 'text/plain; version=0.0.4' }),
   }),
-  ...[...ticketRoutes, ...cursorRoutes, ...pushRoutes, ...queueRoutes].map(withStrictQuery),
+  ...[...ticketRoutes, ...bodyRoutes, ...cursorRoutes, ...pushRoutes, ...queueRoutes].map(
+    withStrictQuery,
+  ),
   ...produceRoutes,
   ...metadataRoutes,
   ...consumerRoutes,

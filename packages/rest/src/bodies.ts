@@ -3,6 +3,7 @@ import type { IncomingMessage } from 'node:http';
 import { setImmediate } from 'node:timers';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { decodeText } from '@odradek/world/text';
+import { inflate, isGzipped } from './content-encoding.ts';
 import { HttpError } from './http-error.ts';
 
 const BODY_BYTES_MAX = 4 * 1024 * 1024;
@@ -12,6 +13,7 @@ const TURN_BYTES_MAX = 128 * 1024;
 const BODY_MS_MAX = 60_000;
 const TOO_SLOW = `The body has not arrived within ${BODY_MS_MAX} ms.`;
 const TOO_LARGE = `The body is larger than ${BODY_BYTES_MAX} bytes.`;
+const TOO_MANY = 'Too many large requests. Try again.';
 const jsonType = /^application\/(?:(?:[\w.-]+\+)?json|octet-stream)\s*(?:;|$)/i;
 
 export class Bodies {
@@ -39,7 +41,7 @@ export class Bodies {
       size += chunk.length;
       this.#heldBytes += chunk.length;
       if (size > BODY_BYTES_MAX) fail(413, TOO_LARGE);
-      else if (this.#heldBytes > ALL_BYTES_MAX) fail(503, 'Too many large requests. Try again.');
+      else if (this.#heldBytes > ALL_BYTES_MAX) fail(503, TOO_MANY);
       else if (size > pauseAtSize) {
         pauseAtSize = size + TURN_BYTES_MAX;
         request.pause();
@@ -58,6 +60,19 @@ export class Bodies {
     else if (Number(request.headers['content-length']) > BODY_BYTES_MAX) fail(413, TOO_LARGE);
     else request.on('data', onData).on('end', onEnd).on('close', onClose);
     return promise;
+  }
+
+  /** As `read`, for a body that may be compressed. The limits also hold for what it inflates to. */
+  readInflated(request: IncomingMessage): Promise<Buffer> {
+    if (!isGzipped(request)) return this.read(request);
+    return this.read(request).then((compressed) => {
+      this.release(compressed);
+      if (compressed.length === 0) return compressed;
+      const bytes = inflate(compressed, BODY_BYTES_MAX);
+      if (this.#heldBytes + bytes.length > ALL_BYTES_MAX) throw new HttpError(503, TOO_MANY);
+      this.#heldBytes += bytes.length;
+      return bytes;
+    });
   }
 
   release(bytes: Buffer): void {

@@ -35,7 +35,8 @@ export function admitOrigin(
 
 export const preflightReply: Reply = new Reply(204, '', {
   'access-control-allow-methods': 'GET, POST, PUT, PATCH, DELETE',
-  'access-control-allow-headers': 'authorization, content-type, last-event-id',
+  // The star is for names that a route cannot list, such as those of CloudEvents. It does not cover `authorization`.
+  'access-control-allow-headers': 'authorization, content-type, last-event-id, *',
   'access-control-max-age': '600',
 });
 

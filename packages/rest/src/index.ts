@@ -9,6 +9,7 @@ export type {
   Permission,
   Sender,
 } from './access.ts';
+export { isGzipped, notGzip } from './content-encoding.ts';
 export { eventStreamHeaders, eventText, retryText } from './event-streams.ts';
 export { type ForwardOptions, forward, isForwarded } from './forward.ts';
 export { HttpError } from './http-error.ts';

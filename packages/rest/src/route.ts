@@ -19,7 +19,7 @@ export interface RouteRequest<Names extends string = never, Query = unknown, Bod
   readonly query: Query;
   readonly body: Body;
   readonly caller: Caller;
-  /** The body as it was sent. */
+  /** The body as it was sent, or inflated. */
   readonly bytes: Buffer;
   readonly incoming: IncomingMessage;
   /** Emits `close` when the client is gone, so that long work can stop. */

@@ -19,6 +19,8 @@ export interface RouterOptions<Service> {
   readonly access?: AccessControl | undefined;
   /** The media types of JSON responses that clients can ask for; the first is the default. */
   readonly contentTypes?: readonly string[];
+  /** Bodies may come with gzip, and other encodings are refused. A route that reads a stream sees to that itself. */
+  readonly inflatesBodies?: boolean;
   /** Changes the URL before its route is looked up. */
   readonly rewrite?: (url: string) => string;
   /** The sites whose pages may call the service, or `*`. With a list, even an empty one, others may not even GET. */
@@ -116,7 +118,7 @@ export class Router<Service> {
     const query = queryOf(match);
     const { body: schema, reads = 'json' } = route;
     const hasBytes = schema !== undefined && reads !== 'stream';
-    const bytes = hasBytes ? await this.#bodies.read(incoming) : noBytes;
+    const bytes = hasBytes ? await this.#bodyOf(incoming) : noBytes;
     try {
       const body =
         hasBytes && reads === 'json'
@@ -129,6 +131,11 @@ export class Router<Service> {
     } finally {
       this.#bodies.release(bytes);
     }
+  }
+
+  #bodyOf(request: IncomingMessage): Promise<Buffer> {
+    const bodies = this.#bodies;
+    return this.#options.inflatesBodies ? bodies.readInflated(request) : bodies.read(request);
   }
 
   #failure(error: unknown, request: IncomingMessage): Reply {

@@ -1,5 +1,5 @@
 /**
- * The topics and groups in which Connect, the schema registry and SQL keep their state. A user who
+ * The topics and groups in which Connect, the schema registry, SQL and the gateway keep their state. A user who
  * writes or joins them controls the service, so an ACL for `*` is not enough: it takes one that names
  * them, or the permission on the cluster that the service's own routes demand.
  */
@@ -26,6 +26,8 @@ export function serviceGuard(config: BrokerValues): ServiceGuard {
     if (resourceType === 'Topic') {
       // They hold passwords. Hiding them also keeps them out of subscriptions by a pattern.
       if (connectTopics.has(name)) return 'Alter';
+      // Its records decide which requests the gateways take for repeats, and do not write.
+      if (name === '_gateway-keys') return isDescription ? undefined : 'AlterConfigs';
       const isChange = !isDescription && operation !== 'Read';
       return isChange && schemaTopics.has(name) ? 'AlterConfigs' : undefined;
     }

@@ -30,6 +30,7 @@ import { LinkRequests } from './links.ts';
 import type { GroupAccess } from './many-groups.ts';
 import { type BlockPosition, readBlock } from './read-block.ts';
 import * as moves from './reassignments.ts';
+import { RepeatableBatches } from './repeatable-batches.ts';
 import { type ReplicaPosition, readReplica } from './replica-batches.ts';
 import * as directories from './replica-directories.ts';
 import * as shares from './share-group-offsets.ts';
@@ -282,6 +283,11 @@ export class Admin {
   /** What a cluster link reads its source with. */
   get batchSource(): BatchSource {
     return new BatchSource(this.#cluster);
+  }
+
+  /** What the gateway writes with under an idempotency key. */
+  get repeatable(): RepeatableBatches {
+    return new RepeatableBatches(this.#cluster);
   }
 
   /** The requests of `odradek backup` and `odradek restore`. */

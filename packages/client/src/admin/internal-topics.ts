@@ -10,6 +10,7 @@ export const serviceRoles = [
   'connect-offsets',
   'connect-status',
   'sql-catalog',
+  'gateway-keys',
 ] as const;
 export type ServiceRole = (typeof serviceRoles)[number];
 

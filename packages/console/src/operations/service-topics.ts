@@ -12,6 +12,8 @@ const byRole: Partial<Record<TopicRole, string>> = {
     'Connect keeps the states of its connectors here. Their failures and their lists of topics would be lost.',
   'sql-catalog':
     'The SQL service keeps its views and the declared columns of topics here. All of them would be lost.',
+  'gateway-keys':
+    'The gateways keep their idempotency keys here. Requests that are repeated would be written again.',
   'streams-changelog':
     'A Streams application keeps the backup of a store here. It could no longer restore that state.',
   'streams-repartition':

@@ -13,6 +13,8 @@ export interface User extends Identity, Credentials {
   readonly key: string;
 }
 
+/** The principal of a token that does not tell its user. */
+export const UNNAMED = 'a token';
 const IDLE_MS = 60_000;
 const anonymous: User = { principal: 'User:ANONYMOUS', key: '', login: undefined, sasl: undefined };
 
@@ -48,7 +50,7 @@ export class Sessions {
       this.#revoke(key);
       return undefined;
     }
-    const { principal = 'a token', holder = key, expiresAtMs, sasl } = accepted;
+    const { principal = UNNAMED, holder = key, expiresAtMs, sasl } = accepted;
     const user = { principal, key: holder, expiresAtMs, login, sasl };
     return expiryOf(user) > Date.now() ? user : undefined;
   }

@@ -7,6 +7,7 @@ import type { IncomingMessage } from 'node:http';
 import { HttpError } from '@odradek/rest';
 import { some } from '@odradek/world/text';
 import { codes } from '../base/errors.ts';
+import type { NewRecord } from '../records/writer.ts';
 
 export interface Ticket {
   readonly read: readonly string[];
@@ -95,4 +96,25 @@ export function demand(
   const others = allowed === undefined ? [] : names.filter((name) => !allowed.includes(name));
   if (others.length > 0)
     throw new HttpError(codes.forbidden, `The ticket lacks ${some(others)} under "${what}".`);
+}
+
+/** Throws 403 if the ticket is for some keys, and a record is not bound by them. */
+export function demandKeys(
+  ticket: Ticket | undefined,
+  records: readonly NewRecord[],
+  textOf: (key: Buffer) => string | undefined,
+): void {
+  if (ticket?.keys === undefined) return;
+  const keys = records.map(({ key }) => key && textOf(key));
+  if (!keys.every((key) => typeof key === 'string'))
+    throw new HttpError(
+      codes.forbidden,
+      'With this ticket, each record needs a key in JSON or text.',
+    );
+  demand(ticket, 'keys', keys);
+  if (records.some(({ partition }) => partition !== undefined))
+    throw new HttpError(
+      codes.forbidden,
+      'A ticket with "keys" cannot choose a partition, since that would break the order of a key. Leave it out.',
+    );
 }

@@ -32,6 +32,19 @@ export async function describeReadable(session: Session, name: string): Promise<
   );
 }
 
+/** Throws 403. Any other trouble is left for the write to meet, since a new topic is not yet known to all brokers. */
+export async function checkWritable(session: Session, name: string): Promise<void> {
+  const topic = await describeTopic(session, { topic: name }, { includeOperations: true }).catch(
+    () => undefined,
+  );
+  const operations = topic?.operations ?? [];
+  if (operations.length === 0 || operations.includes('write')) return;
+  throw new HttpError(
+    codes.forbidden,
+    `The user lacks the permission Write on the topic ${name}. An administrator can grant it with odradek acls add.`,
+  );
+}
+
 export async function describePartition(
   session: Session,
   params: { readonly topic: string; readonly partition: string },

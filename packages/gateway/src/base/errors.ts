@@ -27,6 +27,7 @@ export const codes = {
   wrongFormat: 40601,
   consumerExists: 40902,
   wrongState: 40903,
+  outcomeUnknown: 40904,
   tooLarge: 41301,
   keySchemaMissing: 42201,
   valueSchemaMissing: 42202,
@@ -34,7 +35,11 @@ export const codes = {
   invalidSchema: 42205,
   invalidPayload: 42206,
   invalidBatch: 42208,
+  keyReused: 42209,
   tooMany: 42901,
+  /** Only for one record among the `offsets` of a response. */
+  recordRefused: 50002,
+  recordRetriable: 50003,
   /** Another attempt may succeed. */
   unavailable: 50301,
 } as const;

@@ -22,6 +22,8 @@ export const limits = {
   /** Of one record in a produce stream, as of any body. */
   recordBytes: 4 * MIB,
   subscriptionBytes: 4 * MIB,
+  /** The memory for idempotency keys. */
+  keyBytes: 256 * MIB,
   waitMs: 60_000,
   /** A viewer that takes no data for so long is disconnected. */
   stalledMs: 30_000,

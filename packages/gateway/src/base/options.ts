@@ -37,6 +37,38 @@ export interface GatewayParts {
   /** Tickets are encrypted with it, so it is the same for all gateways. */
   secret(): Promise<string>;
   audit(event: AuditEvent): void;
+  /** Without it, the gateway reaches the topic of idempotency keys with the login in `client`. */
+  readonly keyLog?: KeyLog | undefined;
+}
+
+/** The lines through which all gateways of a cluster agree on idempotency keys. */
+export interface KeyLog {
+  append(line: string): Promise<void>;
+  read(from: KeyPosition): Promise<KeyPage>;
+  close(): Promise<void>;
+}
+
+export interface KeyPosition {
+  /** Changes when offsets lose their meaning, as when the topic is recreated. */
+  readonly source: string;
+  readonly offset: number;
+}
+
+export interface KeyPage {
+  /** What was read before no longer counts, and this page is the first. */
+  readonly isRestart: boolean;
+  readonly lines: readonly (readonly [offset: number, line: string])[];
+  readonly next: KeyPosition;
+  /** It reaches the end that the log had when it was asked for. */
+  readonly isLast: boolean;
+  readonly times: KeyTimes;
+}
+
+export interface KeyTimes {
+  /** How long a key holds. */
+  readonly keyMs: number;
+  /** How long the brokers remember a producer. */
+  readonly producerMs: number;
 }
 
 /** Requests of one caller that were alike, or a login that was refused. */

@@ -18,7 +18,12 @@ export function fromBase64(json: Buffer, what: string): Buffer {
 }
 
 export function fromString(json: Buffer, what: string): Buffer {
-  return Buffer.from(stringIn(json, what, 'a string'));
+  const text = stringIn(json, what, 'a string');
+  if (text.isWellFormed()) return Buffer.from(text);
+  throw new HttpError(
+    codes.notConvertible,
+    `${what} has half of a surrogate pair, which UTF-8 cannot store. Was the text cut within a character?`,
+  );
 }
 
 /** The text of a string, and any other JSON as it is. */

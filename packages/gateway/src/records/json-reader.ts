@@ -142,6 +142,11 @@ export function compactJson(bytes: Buffer): string | undefined {
   }
 }
 
+/** Libraries differ in which of the two they take. */
+export function repeatedField(what: string, name: string): HttpError {
+  return new HttpError(codes.invalidPayload, `${what} has the field ${name} twice. Send it once.`);
+}
+
 function knownName<Name extends string>(given: string, names: readonly Name[], what: string): Name {
   const known = names.find((name) => name === given);
   if (known !== undefined) return known;

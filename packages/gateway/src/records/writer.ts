@@ -3,23 +3,35 @@ import {
   type Acknowledgement,
   type Client,
   isBrokerError,
+  type PartitionMetadata,
   type Producer,
   type ProducerRecord,
   SharedBatchError,
 } from '@odradek/client';
 import { HttpError } from '@odradek/rest';
+import { partitionForKey } from '@odradek/wire/records';
 import { codes, httpErrorOf } from '../base/errors.ts';
 
 export type Outcome = Acknowledgement | HttpError;
-export type NewRecord = ProducerRecord<Buffer, Buffer>;
+
+export interface Header {
+  readonly key: string;
+  readonly value: Buffer | null;
+}
+
+export interface NewRecord extends ProducerRecord<Buffer, Buffer> {
+  readonly headers?: readonly Header[] | undefined;
+}
 
 /** Callers and proxies rarely wait for longer. */
-const timeouts = { blockMsMax: 5000, deliveryTimeoutMs: 30_000 };
+export const timeouts = { blockMsMax: 5000, deliveryTimeoutMs: 30_000 };
 const RESENDS_MAX = 3;
 
 export class Writer {
   readonly #client: Client;
   #producer: Producer | undefined;
+  /** From 0 to 1. It chooses the partition for the records of the latest request that have no key. */
+  #draw = 0;
 
   constructor(client: Client) {
     this.#client = client;
@@ -38,16 +50,32 @@ export class Writer {
   }
 
   #send(records: readonly NewRecord[]): Promise<(Acknowledgement | Error)[]> {
-    this.#producer ??= this.#client.producer(timeouts);
+    // The client's own choice moves on only after a full batch, which small requests take long to add up to.
+    this.#producer ??= this.#client.producer({
+      ...timeouts,
+      partitioner: (_topic, key, count, _record, partitions) =>
+        key === null ? drawnFrom(partitions, this.#draw) : partitionForKey(key, count),
+    });
+    this.#draw = Math.random();
     return this.#producer.sendEach(records);
   }
 }
 
-function failureOf(error: Error): HttpError {
+export function failureOf(error: unknown): HttpError {
   // Brokers refuse a producer id in this way, before they see a topic.
   return isBrokerError(error, 'CLUSTER_AUTHORIZATION_FAILED')
     ? new HttpError(codes.forbidden, 'This user may write to no topic. Ask for an ACL with Write.')
     : httpErrorOf(error);
+}
+
+/** The next one that has a leader, if any has. */
+function drawnFrom(partitions: readonly PartitionMetadata[], draw: number): number {
+  const first = Math.floor(draw * partitions.length);
+  for (let step = 0; step < partitions.length; step++) {
+    const index = (first + step) % partitions.length;
+    if ((partitions[index]?.leader ?? -1) >= 0) return index;
+  }
+  return first;
 }
 
 function isShared(result: unknown): boolean {

@@ -21,6 +21,7 @@ export function metricsText(shared: Shared): string {
     subscription: shared.subscriptions.size,
     event_stream: streams.size,
     produce_stream: counts.produceStreams,
+    idempotency_key: shared.keys.size,
   };
   return [
     family(

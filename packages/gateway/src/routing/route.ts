@@ -20,6 +20,8 @@ import type { ConsumerInstance } from '../consumers/consumer-instance.ts';
 import type { Queue } from '../consumers/queue.ts';
 import type { Feed } from '../feeds/feed.ts';
 import type { PageCache } from '../feeds/pages.ts';
+import type { KeyIndex } from '../idempotency/key-index.ts';
+import type { KeyedWriter } from '../idempotency/keyed-writer.ts';
 import type { EventStreams } from '../push/event-stream.ts';
 import type { Subscription } from '../push/subscription.ts';
 import type { Counts } from './metrics.ts';
@@ -36,6 +38,8 @@ export interface Shared {
   readonly subscriptions: Pool<Subscription>;
   readonly pages: PageCache;
   readonly streams: EventStreams;
+  readonly keys: KeyIndex;
+  readonly keyed: KeyedWriter;
   readonly counts: Counts;
 }
 

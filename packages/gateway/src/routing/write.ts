@@ -2,19 +2,23 @@
 import { HttpError } from '@odradek/rest';
 import { codes } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
+import type { RequestKey } from '../idempotency/request-key.ts';
 import type { NewRecord, Outcome } from '../records/writer.ts';
 import type { Context } from './route.ts';
 
 export async function writeRecords(
-  { session, shared: { counts } }: Context,
+  context: Context,
   records: readonly NewRecord[],
+  key?: RequestKey,
 ): Promise<Outcome[]> {
+  const { counts, keyed } = context.shared;
+  if (records.length === 0) return [];
   counts.waitingRecords += records.length;
   try {
     const outcomes =
       counts.waitingRecords > limits.waitingRecords
         ? Array<Outcome>(records.length).fill(tooMany())
-        : await session.writer.write(records);
+        : await (key ? keyed.write(context, records, key) : context.session.writer.write(records));
     for (const outcome of outcomes) {
       if (outcome instanceof HttpError) counts.failedRecords++;
       else counts.writtenRecords++;

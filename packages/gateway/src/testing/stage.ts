@@ -9,7 +9,14 @@ import { NodeReport } from '@odradek/world/node';
 import { eventually } from '@odradek/world/testing';
 import { freePorts } from '@odradek/world/testing/free-ports';
 import { authorizationOf } from '@odradek/world/text';
-import { type AuditEvent, Gateway, type GatewayOptions, listenerOptions } from '../index.ts';
+import { KeyTopic } from '../idempotency/key-topic.ts';
+import {
+  type AuditEvent,
+  Gateway,
+  type GatewayOptions,
+  type KeyLog,
+  listenerOptions,
+} from '../index.ts';
 
 export const patience = { timeoutMs: 40_000, pauseMs: 20 };
 
@@ -147,6 +154,7 @@ export class Stage implements AsyncDisposable {
   readonly admin: Admin;
   readonly audited: AuditEvent[] = [];
   readonly gatewayOptions: GatewayOptions;
+  readonly #address: string;
   readonly #urls: string[] = [];
   readonly #stack = new AsyncDisposableStack();
 
@@ -178,16 +186,27 @@ export class Stage implements AsyncDisposable {
 
   private constructor(broker: AsyncDisposable, address: string, options: GatewayOptions) {
     this.#stack.use(broker);
+    this.#address = address;
     this.gatewayOptions = options;
     this.client = this.#stack.use(new Client({ bootstrapServers: address, logLevel: 'error' }));
     this.admin = this.client.admin();
   }
 
+  /** With all rights, as a node's gateway has it. */
+  keyLog(): KeyLog {
+    const connect = () => new Client({ bootstrapServers: this.#address, logLevel: 'error' });
+    return new KeyTopic(connect, new NodeReport({ level: 'error' }));
+  }
+
   /** Starts a gateway. All of a stage know each other. */
-  async gateway(options: Partial<GatewayOptions> = {}): Promise<GatewayClient> {
+  async gateway(
+    options: Partial<GatewayOptions> = {},
+    keyLog = this.keyLog(),
+  ): Promise<GatewayClient> {
     const report = new NodeReport({ level: 'error' });
     const parts = {
       report,
+      keyLog,
       peers: async () => this.#urls,
       secret: async () => 'of this stage',
       audit: (event: AuditEvent) => void this.audited.push(event),

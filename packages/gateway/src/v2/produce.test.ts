@@ -70,6 +70,23 @@ test('a mistake in a request is named, and nothing of it is written', async () =
     /^42203: records.1.value must be in base64/,
   );
   assert.match(await refusal({ records: [good, { partition: 'x' }] }), /^42206: partition/);
+  const ambiguous: [string, RegExp][] = [
+    ['{"records": [{"key": "k"}]}', /records.0 has no value/],
+    ['{"records": [{"value": 1, "value": 2}]}', /the field value twice/],
+    ['{"records": [{"value": 1}], "records": [{"value": 2}]}', /the field records twice/],
+    ['{"records": [{"value": 1, "timestamp": 1798761600}]}', /expected milliseconds/],
+    ['{"records": [{"value": 1, "timestamp": 1798761600000000}]}', /expected milliseconds/],
+    ['{"records": [{"value": 1, "key": "\\ud83d"}]}', /half of a surrogate pair/],
+  ];
+  for (const [body, expected] of ambiguous)
+    assert.match(await refusal(body, 'application/json'), expected);
+  assert.match(await refusal({ records: [good], value_schema_id: 1 }), /^42206.*names a schema/);
+  assert.match(
+    await gateway.fail('POST /topics/a/partitions/0', {
+      body: { records: [{ ...good, partition: 1 }] },
+    }),
+    /^42206: records.0 names the partition 1, and the path 0/,
+  );
   assert.match(await refusal({ records: [] }), /^42206: The body has no records/);
   assert.match(await refusal([good]), /^42206: The body must be an object/);
   assert.match(
@@ -102,7 +119,7 @@ test('a record that the broker refuses fails alone, also among those of other ca
   const [mixed, ...single] = await Promise.all([send(1, null, 2), send(3), send(null), send(4)]);
   assert.deepEqual(
     mixed.json.offsets.map((each: { error_code: unknown }) => each.error_code),
-    [null, 40002, null],
+    [null, 50002, null],
   );
   assert.deepEqual(
     single.map(({ status }) => status),

@@ -1,13 +1,14 @@
 /** Producing in the v2 API. */
-import { HttpError, Reply, type RouteRequest, text } from '@odradek/rest';
+import { HttpError, type Reply, type RouteRequest, text } from '@odradek/rest';
 import * as z from 'zod/mini';
-import { demand } from '../access/tickets.ts';
-import { codes, errorJson } from '../base/errors.ts';
+import { demand, demandKeys } from '../access/tickets.ts';
+import { codes } from '../base/errors.ts';
 import { partitionIn, topicIn } from '../base/names.ts';
 import { formatsIn, mediaTypes, schemaTypes, type V2Format } from '../consumers/formats.ts';
+import { requestKeyOf } from '../idempotency/request-key.ts';
 import { keyTextOf } from '../records/decoders.ts';
 import { fromBase64, fromString, unquoted } from '../records/encoders.ts';
-import type { Outcome } from '../records/writer.ts';
+import { offsetsReply, offsetsResponse } from '../routing/offsets.ts';
 import { type Context, type GatewayRoute, route } from '../routing/route.ts';
 import { writeRecords } from '../routing/write.ts';
 import { type ProduceRequest, produceBody, readProduceRequest } from './produce-request.ts';
@@ -27,14 +28,7 @@ const definition = {
   reads: 'bytes',
   bodyTypes: ['application/json', ...mediaTypes],
   response: z.object({
-    offsets: z.array(
-      z.object({
-        partition: nullableNumber,
-        offset: nullableNumber,
-        error_code: nullableNumber,
-        error: z.nullable(z.string()),
-      }),
-    ),
+    ...offsetsResponse,
     key_schema_id: nullableNumber,
     value_schema_id: nullableNumber,
   }),
@@ -64,14 +58,16 @@ async function produce(
   const { ticket } = context;
   demand(ticket, 'write', [topic]);
   const format = formatOf(incoming.headers['content-type']);
+  const requestKey = requestKeyOf(incoming, bytes);
+  const isPlain = isPlainJson(incoming.headers['content-type']);
   const request = readProduceRequest(bytes, topic);
   const { records } = request;
-  const isPlain = isPlainJson(incoming.headers['content-type']);
+  checkIntent(request, isPlain ? 'plain' : format);
   const withSchemas = parts.filter((part) =>
     isPlain ? namesSchema(request, part) : format in schemaTypes,
   );
+  if (partition !== undefined) putInto(partition, request);
   if (ticket !== undefined) checkTicket(context, format, request, withSchemas);
-  if (partition !== undefined) for (const record of records) record.partition ??= partition;
   if (isPlain && !withSchemas.includes('key'))
     for (const record of records) record.key &&= unquoted(record.key);
   const ids = await encode(
@@ -81,7 +77,36 @@ async function produce(
     request,
     format === 'json' ? withSchemas : parts,
   );
-  return replyOf(await writeRecords(context, records), ids);
+  return offsetsReply(await writeRecords(context, records, requestKey), {
+    // Under a key, the whole request is to be repeated, and not its failed records.
+    needs: requestKey === undefined ? 'any' : 'all',
+    more: `,"key_schema_id":${ids.key},"value_schema_id":${ids.value}`,
+  });
+}
+
+/** Refuses a request that would store something other than it may mean. */
+function checkIntent(request: ProduceRequest, format: V2Format | 'plain'): void {
+  // Confluent's clients leave out the value to delete a key. `JSON.stringify` leaves out one that is undefined.
+  if (format === 'plain' && request.firstWithoutValue !== undefined)
+    throw new HttpError(
+      codes.invalidPayload,
+      `records.${request.firstWithoutValue} has no value. To delete its key, send "value": null.`,
+    );
+  if (format === 'plain' || format in schemaTypes) return;
+  if (parts.some((part) => namesSchema(request, part)))
+    throw new HttpError(
+      codes.invalidPayload,
+      `The request names a schema, which the format ${format} does not use. Leave it out, or send the Content-Type application/json.`,
+    );
+}
+
+function putInto(partition: number, { records }: ProduceRequest): void {
+  for (const [index, record] of records.entries())
+    if ((record.partition ??= partition) !== partition)
+      throw new HttpError(
+        codes.invalidPayload,
+        `records.${index} names the partition ${record.partition}, and the path ${partition}. Leave out one of them.`,
+      );
 }
 
 /** What a page or a device sends. Its keys lose their quotes, to equal those that other producers write. */
@@ -98,7 +123,7 @@ function formatOf(contentType: string | undefined): V2Format {
   if (format !== undefined) return format;
   throw new HttpError(
     415,
-    `The Content-Type must be application/json, or one of ${mediaTypes.join(', ')}.`,
+    `The Content-Type must be application/json, or one of ${mediaTypes.join(', ')}. For any other body, and for CloudEvents, post to /topics/TOPIC/record.`,
   );
 }
 
@@ -113,14 +138,9 @@ function checkTicket(
     throw new HttpError(codes.forbidden, `A ticket does not allow the format ${format}.`);
   if (withSchemas.length > 0)
     throw new HttpError(codes.forbidden, 'A ticket does not allow schemas.');
-  if (ticket?.keys === undefined) return;
-  const keys = records.map(({ key }) => key && keyTextOf(key.toString()));
-  if (format === 'binary' || !keys.every((key) => typeof key === 'string'))
-    throw new HttpError(
-      codes.forbidden,
-      'With this ticket, each record needs a key in JSON or text.',
-    );
-  demand(ticket, 'keys', keys);
+  demandKeys(ticket, records, (key) =>
+    format === 'binary' ? undefined : keyTextOf(key.toString()),
+  );
 }
 
 /** Replaces the JSON of keys and values by their bytes. If one is wrong, nothing is written. */
@@ -162,24 +182,4 @@ function refuseWithoutSchema(part: 'key' | 'value'): never {
     codes[`${part}SchemaMissing`],
     `The records have ${part}s, so the request needs ${part}_schema or ${part}_schema_id.`,
   );
-}
-
-/** If nothing was written, the status says so too, since many senders look at nothing else. */
-function replyOf(outcomes: readonly Outcome[], ids: SchemaIds): Reply {
-  let offsets = '';
-  let failedCount = 0;
-  for (const outcome of outcomes) {
-    if (offsets !== '') offsets += ',';
-    if (outcome instanceof HttpError) {
-      const { code, message: error } = outcome;
-      offsets += JSON.stringify({ partition: null, offset: null, error_code: code, error });
-      failedCount++;
-    } else
-      offsets += `{"partition":${outcome.partition},"offset":${outcome.offset},"error_code":null,"error":null}`;
-  }
-  const members = `"offsets":[${offsets}],"key_schema_id":${ids.key},"value_schema_id":${ids.value}`;
-  const [first] = outcomes;
-  if (failedCount < outcomes.length || !(first instanceof HttpError))
-    return new Reply(200, `{${members}}`);
-  return new Reply(first.status, `${JSON.stringify(errorJson(first)).slice(0, -1)},${members}}`);
 }

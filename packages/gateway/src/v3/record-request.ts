@@ -6,7 +6,7 @@ import type { Session } from '../access/session.ts';
 import { codes } from '../base/errors.ts';
 import { partitionNumber } from '../base/names.ts';
 import { base64Text, fromBase64, fromString, headerOf } from '../records/encoders.ts';
-import type { JsonReader } from '../records/json-reader.ts';
+import { type JsonReader, repeatedField } from '../records/json-reader.ts';
 import type { NewRecord } from '../records/writer.ts';
 
 const schemaTypes = { AVRO: 'AVRO', JSONSCHEMA: 'JSON', PROTOBUF: 'PROTOBUF' } as const;
@@ -51,6 +51,7 @@ export function readRecord(reader: JsonReader): GivenRecord {
   const given: GivenRecord = {};
   for (let more = reader.enterObject('A record'); more; more = reader.hasMoreMembers()) {
     const name = reader.name(recordNames, 'A record');
+    if (name in given) throw repeatedField('A record', name);
     given[name] = name === 'key' || name === 'value' ? readPart(reader, name) : reader.parsed();
   }
   return given;
@@ -80,6 +81,7 @@ function readPart(reader: JsonReader, what: string): Part | null {
   const part: Part = {};
   for (let more = reader.enterObject(what); more; more = reader.hasMoreMembers()) {
     const name = reader.name(partNames, what);
+    if (name in part) throw repeatedField(what, name);
     part[name] = name === 'data' ? reader.compact() : reader.parsed();
   }
   return part;

@@ -1,16 +1,18 @@
 /** Producing in the v3 API: one record, a stream of them in one request, or a batch. */
 import assert from 'node:assert/strict';
 import type { IncomingMessage } from 'node:http';
-import { HttpError, Reply } from '@odradek/rest';
+import { HttpError, isGzipped, Reply } from '@odradek/rest';
 import * as z from 'zod/mini';
 import { expired } from '../access/tickets.ts';
 import { codes, errorJson, httpErrorOf } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import { topicIn } from '../base/names.ts';
+import { keyIn, type RequestKey, requestKeyOf } from '../idempotency/request-key.ts';
 import { JsonReader } from '../records/json-reader.ts';
 import { ObjectSplitter } from '../records/object-splitter.ts';
 import { type GatewayRoute } from '../routing/route.ts';
 import { checkRecordCount, writeRecords } from '../routing/write.ts';
+import { chunksOf, wholeBodyOf } from './body-stream.ts';
 import { encodeRecord, type GivenRecord, readRecord, recordBody } from './record-request.ts';
 import { type ClusterContext, clusterRoute } from './resources.ts';
 
@@ -34,15 +36,16 @@ export const recordRoutes: readonly GatewayRoute[] = [
     body: recordBody,
     reads: 'stream',
     response: z.looseObject({ ...failure, ...written }),
-    handle({ params, incoming, outgoing }, context) {
+    async handle({ params, incoming, outgoing }, context) {
       const topic = topicIn(params);
       if (!/^application\/([\w.-]+[+-])?(nd)?json/i.test(incoming.headers['content-type'] ?? ''))
         throw new HttpError(415, 'The Content-Type must be application/json.');
       if (outgoing.closed) return undefined;
       // A short request is over soon, and takes no more memory than any other.
-      if (!(Number(incoming.headers['content-length']) <= SHORT_BYTES))
+      if (isGzipped(incoming) || !(Number(incoming.headers['content-length']) <= SHORT_BYTES))
         outgoing.once('close', countStream(context));
       incoming.setTimeout(SILENCE_MS_MAX, () => incoming.destroy());
+      if (keyIn(incoming) !== undefined) return writeWhole(incoming, context, topic);
       return new Reply(200, resultLines(incoming, context, topic));
     },
   }),
@@ -54,9 +57,14 @@ export const recordRoutes: readonly GatewayRoute[] = [
       successes: z.array(z.looseObject({ id: z.string(), ...written })),
       failures: z.array(z.object({ id: z.string(), ...failure })),
     }),
-    async handle({ params, bytes }, context) {
+    async handle({ params, bytes, incoming }, context) {
       const entries = readEntries(JsonReader.ofBody(bytes));
-      const results = await writeAll(context, topicIn(params), entries);
+      const results = await writeAll(
+        context,
+        topicIn(params),
+        entries,
+        requestKeyOf(incoming, bytes),
+      );
       const idOf = (index: number) => ({ id: entries[index]?.['id'] });
       return Reply.json(207, {
         successes: results.flatMap((each, index) =>
@@ -100,8 +108,7 @@ async function* resultLines(
   };
   let count = 0;
   try {
-    // Destroying the request would also take the last lines of the response with it.
-    for await (const chunk of incoming.iterator({ destroyOnReturn: false })) {
+    for await (const chunk of chunksOf(incoming)) {
       if (Date.now() >= expiresAtMs) throw expired();
       context.session.signal.throwIfAborted();
       for (const bytes of splitter.split(chunk)) records.push(recordIn(bytes));
@@ -116,6 +123,24 @@ async function* resultLines(
     incoming.resume();
     yield await flush();
   }
+}
+
+/** An idempotency key stands for a whole request, so nothing is written before its end. */
+async function writeWhole(
+  incoming: IncomingMessage,
+  context: ClusterContext,
+  topic: string,
+): Promise<Reply> {
+  const body = await wholeBodyOf(incoming);
+  if (Date.now() >= (context.user.expiresAtMs ?? Infinity)) throw expired();
+  const splitter = new ObjectSplitter();
+  const records: (GivenRecord | HttpError)[] = [];
+  for (const bytes of splitter.split(body)) checkRecordCount(records.push(recordIn(bytes)));
+  splitter.expectEnd();
+  if (records.length === 0) throw new HttpError(codes.invalidPayload, 'The body has no record.');
+  const results = await writeAll(context, topic, records, requestKeyOf(incoming, body));
+  const failure = results.find((each) => each instanceof HttpError);
+  return new Reply(failure?.status ?? 200, results.map(lineOf).join(''));
 }
 
 function recordIn(bytes: Buffer): GivenRecord | HttpError {
@@ -146,6 +171,7 @@ async function writeAll(
   context: ClusterContext,
   topic: string,
   given: readonly (GivenRecord | HttpError)[],
+  key?: RequestKey,
 ): Promise<(object | HttpError)[]> {
   const { session, shared, cluster } = context;
   const encoded = await Promise.all(
@@ -153,8 +179,11 @@ async function writeAll(
       each instanceof HttpError ? each : encodeRecord(session, topic, each).catch(httpErrorOf),
     ),
   );
+  // A repeat must have the same batches, also if the registry was unavailable for only one attempt.
+  const mistake = key && encoded.find((each) => each instanceof HttpError);
+  if (mistake !== undefined) throw mistake;
   const records = encoded.flatMap((each) => (each instanceof HttpError ? [] : each.record));
-  const outcomes = await writeRecords(context, records);
+  const outcomes = await writeRecords(context, records, key);
   shared.counts.failedRecords += given.length - records.length;
   const inOrder = outcomes.values();
   return encoded.map((each) => {

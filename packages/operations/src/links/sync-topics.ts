@@ -37,7 +37,7 @@ interface Pair {
 }
 
 /** A copy of these would make a service here read-only, or run the source's connectors a second time. */
-const serviceRoles = /^(schemas|connect-.*|sql-catalog)$/;
+const serviceRoles = /^(schemas|connect-.*|sql-catalog|gateway-keys)$/;
 const REACH_MS_MAX = 5000;
 
 export async function syncTopics(run: SyncRun): Promise<SyncedTopics> {

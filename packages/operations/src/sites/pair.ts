@@ -151,7 +151,9 @@ async function topicsOfServices(admin: Admin, signal: AbortSignal): Promise<stri
     isInternal || isOwnTopicOfSite(name) ? [] : name,
   );
   const used = [
-    ...names.filter((name) => !/^(schemas|connect-.*|sql-catalog)$/.test(roles.roleOf(name))),
+    ...names.filter(
+      (name) => !/^(schemas|connect-.*|sql-catalog|gateway-keys)$/.test(roles.roleOf(name)),
+    ),
     ...(settings['connect.has.connectors'] === 'true' ? ['connectors'] : []),
   ];
   if (used.length === 0) return names;

@@ -82,6 +82,7 @@ export class TopicRoles {
     this.#defaultNames = new Map([
       ['_schemas', 'schemas'],
       ['_sql-catalog', 'sql-catalog'],
+      ['_gateway-keys', 'gateway-keys'],
       ...ofWorkers,
     ]);
     this.#hasWorkers = workerGroups.length > 0;

@@ -17,6 +17,7 @@ export function nodeGateway(host: ServiceHost): SocketService {
     setting: 'gateway.listener',
     async loadServer({ urls, signal, ...place }) {
       const { launchGateway } = await import('@odradek/gateway/launcher');
+      const { Client } = await import('@odradek/client/any-world');
       const { OtherGateways } = await import('./other-gateways.ts');
       const { userAccessOf } = await import('./user-access.ts');
       const others = new OtherGateways(host, signal);
@@ -36,6 +37,12 @@ export function nodeGateway(host: ServiceHost): SocketService {
         },
         peers: async () => (peers.length > 0 ? peers : others.urls()),
         secret: () => others.secret(),
+        connect: () =>
+          new Client(host.world, {
+            ...host.clientOptions,
+            clientId: 'odradek-gateway-keys',
+            enableMetricsPush: false,
+          }),
         audit: (event) => host.auditGateway(event),
         onKeysRenewed: (follow) => host.onKeysRenewed(follow),
       });
