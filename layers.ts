@@ -733,6 +733,7 @@ export const layers: Readonly<Record<string, Layer>> = {
     purpose: 'Whole clusters in one process, from a seed.',
     imports: [
       ...packages(
+        'broker/src/delays',
         'broker/src/links',
         'wire',
         'world',
@@ -779,6 +780,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'operations',
         'cli',
         'broker',
+        'client/src/jobs',
         'client',
         'client/src/connection.ts',
         'client/src/node',

@@ -4,8 +4,8 @@
  * examples of guides and READMEs, and `round-trip.cjs`.
  *
  * The examples are compiled with TypeScript first, with the declarations of all packages. The other
- * ways to install are in `single-package.ts`, `from-sources.ts` and `archive.ts`. The part `image`
- * builds the container image from the same packages.
+ * ways to install are in `single-package.ts`, `client-alone.ts`, `from-sources.ts` and `archive.ts`.
+ * The part `image` builds the container image from the same packages.
  */
 
 import assert from 'node:assert/strict';
@@ -23,6 +23,7 @@ import { buildImage } from '../image/build.ts';
 import { checkOwnDefaults } from '../image/own-defaults.ts';
 import { tryArchive } from './archive.ts';
 import { tryBundling } from './bundling.ts';
+import { tryClientAlone } from './client-alone.ts';
 import { tryFromSources } from './from-sources.ts';
 import {
   entriesOf,
@@ -56,9 +57,9 @@ const pagesOfOtherPackages = [
 export const packages: Suite = {
   name: 'packages',
   proves:
-    'a git URL, one tarball, the archive and the separate packages install, and work on Node 20 to 26',
+    'a git URL, one tarball, the client alone, the archive and the separate packages install, and work on Node 20 to 26',
   inputs: ['packages/cli', 'docs', 'deploy', 'Dockerfile', '.dockerignore'],
-  ciParts: ['single,image'],
+  ciParts: ['single,client,image'],
   hasLongRun: true,
   run: examine,
 };
@@ -70,7 +71,7 @@ interface Folders {
 }
 
 async function examine(score: Score, { only, all: isLong }: SuiteOptions): Promise<void> {
-  const parts = ['sources', 'single', 'separate', 'image', 'archive'].filter((part) =>
+  const parts = ['sources', 'single', 'client', 'separate', 'image', 'archive'].filter((part) =>
     only.has(part),
   );
   if (parts.includes('sources')) await tryFromSources(score, { isLong });
@@ -86,6 +87,7 @@ async function examine(score: Score, { only, all: isLong }: SuiteOptions): Promi
     if (parts.includes('separate')) await trySeparatePackages(score, { isLong });
     await runParts(score, only, { image: tryImage });
   }
+  if (parts.includes('client')) await tryClientAlone(score);
   if (parts.includes('archive')) await tryArchive(score);
 }
 
