@@ -241,6 +241,75 @@ scene('only finished jobs are deleted from the topic', async (it) => {
   await worker.stop({ timeoutMs: 0 });
 });
 
+scene('attempts back off, keep id and headers, and end among the failed jobs', async (it) => {
+  const { world, queue, until, failed } = it;
+  const id = await queue.add(1, { headers: { tenant: 'a' } });
+  await queue.add(2, { attempts: 1 });
+  const seen: string[] = [];
+  const times: number[] = [];
+  await queue.work(
+    (job) => {
+      if (job.data === 1) seen.push(`${job.id} ${job.attempt} ${job.headers['tenant']}`);
+      if (job.data === 1) times.push(world.clock.nowMs());
+      throw new Error(`attempt ${job.attempt}`);
+    },
+    { attempts: 3, backoffMs: 5000 },
+  );
+  await until(async () => (await queue.failed.count()) === 2);
+  assert.deepEqual(seen, [`${id} 1 a`, `${id} 2 a`, `${id} 3 a`]);
+  assert.ok(times[1]! - times[0]! >= 4000 && times[2]! - times[1]! >= 8000, times.join());
+  assert.deepEqual(
+    (await failed()).map(({ text, attempt, error }) => [text, attempt, error.message]),
+    [
+      ['2', 1, 'attempt 1'],
+      ['1', 3, 'attempt 3'],
+    ],
+  );
+});
+
+scene('delayed jobs wait, can be cancelled, and ids drop duplicates', async (it) => {
+  const { world, queue, until } = it;
+  const startMs = world.clock.nowMs();
+  await queue.add(1, { delayMs: 20_000 });
+  await queue.cancel(await queue.add(2, { delayMs: 10_000 }));
+  await queue.addAll([3, 4].map((data) => ({ data, id: 'same' })));
+  await queue.add(5, { at: new Date(startMs + 15_000) });
+  const done: [number, number][] = [];
+  await queue.work(({ data }) => done.push([data, world.clock.nowMs() - startMs]));
+  await until(() => done.length === 3);
+  assert.deepEqual(
+    done.map(([data]) => data),
+    [3, 5, 1],
+  );
+  assert.ok(done[1]![1] >= 15_000 && done[2]![1] >= 20_000);
+});
+
+scene('a schedule fires once a time, and setting it again keeps retries', async (it) => {
+  const { queue, sleep, until } = it;
+  const options = { cron: '* * * * *', timeZone: 'Europe/Prague', data: 1 };
+  await assert.rejects(queue.schedule('s', { ...options, cron: 'often' }), /INVALID_RECORD/);
+  await queue.schedule('s', options);
+  const seen: { id: string; attempt: number; dueMs: number; schedule: unknown }[] = [];
+  await queue.work(
+    ({ id, attempt, dueMs, schedule }) => {
+      if (seen.push({ id, attempt, dueMs, schedule }) === 1) throw new Error('once');
+    },
+    { backoffMs: 10_000, onFailure: () => queue.schedule('s', options) },
+  );
+  await until(() => seen.length === 3);
+  await queue.unschedule('s');
+  await sleep(70_000);
+  const { dueMs } = seen[0]!;
+  assert.deepEqual(
+    seen.map(({ id, attempt, schedule }) => [id, attempt, schedule]),
+    [
+      [`s@${dueMs}`, 1, 's'],
+      [`s@${dueMs}`, 2, 's'],
+      [`s@${dueMs + 60_000}`, 1, 's'],
+    ],
+  );
+});
+
 scene('a job in a transaction runs only if that commits', async ({ client, queue, until }) => {
   const producer = client.producer({ transactionalId: 'shop' });
   const aborted = producer.transaction(async () => {

@@ -1,5 +1,6 @@
 /** Our own brokers on simulated machines, for tests with both client and broker. */
 import { Broker } from '@odradek/broker';
+import { startDelays } from '@odradek/broker/delays';
 import { type SimulatedWorld, Simulation } from '@odradek/sim';
 
 export const BOOTSTRAP = 'node:9092';
@@ -75,7 +76,11 @@ async function play<T>(
       ...settings,
     });
     const start = async (): Promise<void> => {
-      const broker = await Broker.open(machine.boot(), new Map(own), { hostName, ...cluster });
+      const broker = await Broker.open(machine.boot(), new Map(own), {
+        hostName,
+        ...cluster,
+        openDelays: async () => startDelays,
+      });
       await broker.start();
     };
     return { machine, start };
