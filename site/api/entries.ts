@@ -10,6 +10,7 @@ export interface Entry {
 export const documentedEntries: readonly Entry[] = [
   { name: '@odradek/client', purpose: 'producers, consumers and administration' },
   { name: '@odradek/client/schema-registry', purpose: 'serdes and a client for a schema registry' },
+  { name: '@odradek/client/jobs', purpose: 'background jobs, with retries, delays and schedules' },
   { name: '@odradek/client/kafkajs', purpose: 'the interface of KafkaJS' },
   { name: '@odradek/client/opentelemetry', purpose: 'traces and metrics of a client' },
   { name: '@odradek/client/properties', purpose: "options from the properties of Java's clients" },
