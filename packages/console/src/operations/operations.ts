@@ -3,6 +3,7 @@ import { clusterOperations } from './cluster.ts';
 import { connectOperations } from './connect.ts';
 import { flowOperations } from './flow.ts';
 import { groupOperations } from './groups.ts';
+import { jobOperations } from './jobs.ts';
 import { linkOperations } from './links.ts';
 import { moveOperations } from './moves.ts';
 import { overviewOperations } from './overview.ts';
@@ -18,6 +19,7 @@ export const operations = {
   ...connectOperations,
   ...flowOperations,
   ...groupOperations,
+  ...jobOperations,
   ...linkOperations,
   ...moveOperations,
   ...overviewOperations,

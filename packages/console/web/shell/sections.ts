@@ -5,6 +5,7 @@ import { Connector, Connectors } from '../pages/connect/connectors.tsx';
 import { Flow } from '../pages/flow/flow.tsx';
 import { Group } from '../pages/groups/group.tsx';
 import { Groups, StreamsApplications } from '../pages/groups/groups.tsx';
+import { QueuePage, Queues } from '../pages/jobs.tsx';
 import { Overview } from '../pages/overview/overview.tsx';
 import { Subject, Subjects } from '../pages/schemas.tsx';
 import { Security } from '../pages/security.tsx';
@@ -32,6 +33,13 @@ export const sections: readonly Section[] = [
     List: Groups,
     Item: Group,
     icon: 'M9 4h6v6H9zM3 14h6v6H3zM15 14h6v6h-6z',
+  },
+  {
+    path: 'jobs',
+    title: 'Jobs',
+    List: Queues,
+    Item: QueuePage,
+    icon: 'M4 7l2 2 3-4M4 17l2 2 3-4M13 7h7M13 17h7',
   },
   {
     path: 'flow',
