@@ -22,5 +22,6 @@ export function generate() {
       postcode: `${random.int(10_000, 94_999)}`,
     });
   }
-  return { stock, placed };
+  const unpaid = new Set([...placed.keys()].filter((id) => id.endsWith('3')));
+  return { stock, placed, unpaid };
 }

@@ -3,13 +3,20 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { type Run, runExample } from '@odradek/example-runner';
 import { generate } from './data.ts';
-import { events, type Order, orders, stockCommands, stockLevels } from './messages.ts';
+import {
+  events,
+  hasEnded,
+  type Order,
+  type OrderEvent,
+  orders,
+  stockCommands,
+  stockLevels,
+} from './messages.ts';
 
 const statuses = { topics: 'orders.status', ...orders };
 const levels = { topics: 'orders.stock-levels', ...stockLevels };
-const { stock, placed } = generate();
-const isFinal = (order: Order | null): order is Order =>
-  order !== null && order.status !== 'reserving' && order.status !== 'shipping';
+const { stock, placed, unpaid } = generate();
+const isFinal = (order: Order | null): order is Order => order !== null && hasEnded(order);
 
 await runExample({
   name: 'orders',
@@ -23,7 +30,7 @@ await runExample({
   },
   async play(run) {
     const stockService = run.start('stock-service.ts');
-    for (const name of ['order', 'shipping', 'shipping', 'notification'])
+    for (const name of ['order', 'payment', 'shipping', 'shipping', 'notification'])
       run.start(`${name}-service.ts`);
     let count = 0;
     run.show(run.follow(statuses), ({ key, value }) =>
@@ -38,7 +45,10 @@ await runExample({
     const shop = run.client.producer(events);
     await run.feed(
       [...placed],
-      ([key, value]) => shop.send({ topic: 'orders.events', key, value }),
+      ([key, order]) => {
+        const own: OrderEvent[] = unpaid.has(key) ? [order] : [order, { type: 'paid' }];
+        return shop.sendAll(own.map((value) => ({ topic: 'orders.events', key, value })));
+      },
       async () => {
         await stockService.stop();
         run.say('the stock service is stopped, and the shop goes on taking orders');
@@ -63,7 +73,16 @@ async function check(run: Run): Promise<void> {
   const all = await ended();
   const byStatus = Map.groupBy(all, ({ status }) => status);
   run.say(Array.from(byStatus, ([status, own]) => `${own.length} ${status}`).join(', '));
-  assert.equal(byStatus.size, 3, 'both kinds of compensation have occurred');
+  assert.equal(byStatus.size, 4, 'all three kinds of compensation have occurred');
+  await run.expect(
+    'no paid order was cancelled, and no unpaid one was sent',
+    () =>
+      all.filter(
+        ({ id, status }) =>
+          status !== 'out-of-stock' && unpaid.has(id) !== (status === 'cancelled'),
+      ),
+    [],
+  );
 
   const left = structuredClone(stock) as Map<string, Record<string, number>>;
   for (const { id, reserved } of byStatus.get('shipped') ?? []) {

@@ -13,7 +13,7 @@ export type OrderEvent =
     }
   | { readonly type: 'reserved'; readonly item: string; readonly pieces: Pieces }
   | { readonly type: 'out-of-stock'; readonly item: string }
-  | { readonly type: 'shipped' | 'undeliverable' };
+  | { readonly type: 'paid' | 'overdue' | 'shipped' | 'undeliverable' };
 
 /** Keyed by item. `add` is a delivery, or a reservation that is given back. */
 export type StockCommand =
@@ -24,14 +24,21 @@ export interface Order {
   readonly status:
     | 'invalid'
     | 'reserving'
+    | 'unpaid'
+    | 'cancelled'
     | 'shipping'
     | 'shipped'
     | 'out-of-stock'
     | 'undeliverable';
   readonly postcode: string;
+  readonly isPaid: boolean;
   /** The items for which the stock service has not answered yet. */
   readonly open: readonly string[];
   readonly reserved: Readonly<Record<string, Pieces>>;
+}
+
+export function hasEnded({ status }: Order): boolean {
+  return status !== 'reserving' && status !== 'unpaid' && status !== 'shipping';
 }
 
 const key = serdes.string;

@@ -1,7 +1,7 @@
 /** A plain consumer group. A file stands in for e-mail; after a crash, a line may be written twice. */
 import { appendFileSync } from 'node:fs';
 import { Client } from '@odradek/client';
-import { orders } from './messages.ts';
+import { hasEnded, orders } from './messages.ts';
 
 await using client = new Client({
   bootstrapServers: process.env['BOOTSTRAP_SERVERS'] ?? 'localhost:9092',
@@ -18,6 +18,6 @@ const changes = client.consumer({
 for (const signal of ['SIGINT', 'SIGTERM']) process.once(signal, () => void changes.close());
 
 for await (const { key, value } of changes) {
-  if (value === null || value.status === 'reserving' || value.status === 'shipping') continue;
+  if (value === null || !hasEnded(value)) continue;
   appendFileSync('notifications.txt', `${key} ${value.status}\n`);
 }

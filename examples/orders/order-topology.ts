@@ -2,6 +2,7 @@
 import { keyValueStore, StreamsBuilder, type Topology } from '@odradek/streams';
 import {
   events,
+  hasEnded,
   type Order,
   type OrderEvent,
   orders,
@@ -55,18 +56,28 @@ function advance(order: Order | null, event: OrderEvent): Order | undefined {
     return {
       status: isValid ? 'reserving' : 'invalid',
       postcode: event.postcode,
+      isPaid: false,
       open: Object.keys(event.items),
       reserved: {},
     };
   }
   if (order === null) throw new Error(`${event.type} is for an order that was never placed`);
-  if (!('item' in event))
-    return order.status === 'shipping' ? { ...order, status: event.type } : undefined;
+  if ('item' in event) {
+    const open = order.open.filter((item) => item !== event.item);
+    if (event.type === 'out-of-stock')
+      return { ...order, open, status: hasEnded(order) ? order.status : 'out-of-stock' };
+    return proceed({ ...order, open, reserved: { ...order.reserved, [event.item]: event.pieces } });
+  }
+  if (hasEnded(order)) return undefined;
+  if (event.type === 'paid') return proceed({ ...order, isPaid: true });
+  if (event.type === 'overdue') return order.isPaid ? undefined : { ...order, status: 'cancelled' };
+  return order.status === 'shipping' ? { ...order, status: event.type } : undefined;
+}
 
-  const open = order.open.filter((item) => item !== event.item);
-  if (event.type === 'out-of-stock') return { ...order, open, status: 'out-of-stock' };
-  const status = order.status === 'reserving' && open.length === 0 ? 'shipping' : order.status;
-  return { ...order, open, status, reserved: { ...order.reserved, [event.item]: event.pieces } };
+/** An order is shipped once it is reserved and paid. */
+function proceed(order: Order): Order {
+  if (hasEnded(order) || order.open.length > 0) return order;
+  return { ...order, status: order.isPaid ? 'shipping' : 'unpaid' };
 }
 
 function commandsFor(
@@ -80,7 +91,7 @@ function commandsFor(
       item,
       { type: 'reserve', order: id, count },
     ]);
-  if (order.status !== 'out-of-stock' && order.status !== 'undeliverable') return [];
+  if (!hasEnded(order) || order.status === 'shipped') return [];
   // The compensation: give back all that is reserved, and later any answer that was on its way.
   if (hasNewStatus)
     return Object.entries(order.reserved).map(([item, pieces]) => [item, { type: 'add', pieces }]);

@@ -28,6 +28,26 @@ test('an order that fails gives back what it has reserved, before and after the 
   );
 });
 
+test('a deadline cancels an unpaid order, and not one whose payment came first', () => {
+  using driver = new TopologyTestDriver(orderTopology());
+  const input = driver.createInputTopic('orders.events', events);
+  const placed: OrderEvent = { type: 'placed', items: { silk: 1 }, postcode: '11000' };
+  const reserved: OrderEvent = { type: 'reserved', item: 'silk', pieces: { north: 1 } };
+  const [paid, overdue] = [{ type: 'paid' }, { type: 'overdue' }] as const;
+  input.pipeAll([placed, reserved, overdue, paid].map((value) => ({ key: 'o1', value })));
+  input.pipeAll([placed, reserved, paid, overdue].map((value) => ({ key: 'o2', value })));
+  const changes = driver.createOutputTopic('orders.status', orders).readAll();
+  assert.deepEqual(
+    changes.map(({ value }) => value?.status),
+    ['reserving', 'unpaid', 'cancelled', 'reserving', 'unpaid', 'shipping'],
+  );
+  const commands = driver.createOutputTopic('orders.stock-commands', stockCommands).readAll();
+  assert.deepEqual(
+    commands.map(({ value }) => value?.type),
+    ['reserve', 'add', 'reserve'],
+  );
+});
+
 test('an order without a positive count reserves nothing', () => {
   using driver = new TopologyTestDriver(orderTopology());
   const input = driver.createInputTopic('orders.events', events);

@@ -17,8 +17,10 @@ export async function createTopics(
   topics: Topics,
   { name, bootstrapServers }: { readonly name: string; readonly bootstrapServers: string },
 ): Promise<void> {
+  // A job queue puts a prefix before its name.
   const isOurs = (each: string): boolean =>
-    Object.hasOwn(topics, each) || each.startsWith(`${name}-example`);
+    Object.hasOwn(topics, each) ||
+    each.replace(/^(dlq\.)?jobs\./, '').startsWith(`${name}-example`);
   const found = (await admin.listTopics({ timeoutMs: ANSWER_MS_MAX }))
     .map((topic) => topic.name)
     .filter(isOurs);
