@@ -23,6 +23,7 @@ import { gateway } from './gateway/gateway.ts';
 import { groupMembers } from './group-members.ts';
 import { growth } from './growth/growth.ts';
 import { iceberg } from './iceberg/iceberg.ts';
+import { jobs } from './jobs/jobs.ts';
 import { links } from './links.ts';
 import { manyTopics } from './many-topics.ts';
 import type { BenchRun, Section } from './measuring/bench-run.ts';
@@ -64,6 +65,7 @@ const sections: readonly Section[] = [
   iceberg,
   groupMembers,
   shareQueue,
+  jobs,
   transactions,
   patterns,
   sql,

@@ -5,6 +5,7 @@ import { Client } from '@odradek/client';
 import { freePort, startNode } from '@odradek/interop';
 import type { Browser, Page } from 'playwright-core';
 import type { Section } from './measuring/bench-run.ts';
+import { percentile } from './measuring/measurements.ts';
 import { quickFolder } from './measuring/quick-folder.ts';
 
 type Note = (name: string, unit: string, value: number) => void;
@@ -204,8 +205,4 @@ function timeToShow(page: Page, path: string): Promise<number> {
     }).observe(document.body, { childList: true, subtree: true });
     location.hash = '/${path}';
   })`);
-}
-
-function percentile(values: readonly number[], share: number): number {
-  return values.toSorted((a, b) => a - b)[Math.ceil(share * values.length) - 1] ?? Number.NaN;
 }
