@@ -47,10 +47,11 @@ interface Site extends AsyncDisposable {
 export const gateway: Section = {
   name: 'gateway',
   measures: 'producing over HTTP, beside a bare server and our client; 5,000 viewers of a topic',
-  cases: ['producing', 'viewers'],
+  cases: ['producing', 'batches', 'viewers'],
   async run(run) {
     const isChosen = (name: string) => run.cases.length === 0 || run.cases.includes(name);
-    if (isChosen('producing')) await measureProducing(run);
+    if (isChosen('producing')) await measureProducing(run, 'all');
+    else if (isChosen('batches')) await measureProducing(run, 'batches');
     if (!isChosen('viewers')) return;
     await using site = await startSite();
     const [pid = Number.NaN] = descendantsOf(site.node.pid, 1);
@@ -73,7 +74,7 @@ export const gateway: Section = {
   },
 };
 
-async function measureProducing(run: BenchRun): Promise<void> {
+async function measureProducing(run: BenchRun, which: 'all' | 'batches'): Promise<void> {
   if ((await runCommand('which', ['wrk'])).status !== 0)
     return run.skip('producing over HTTP', 'apt-get install wrk');
   await using site = await startSite();
@@ -107,10 +108,12 @@ async function measureProducing(run: BenchRun): Promise<void> {
     run.measured.add(subject, { name: `gateway, ${name}`, unit, better: 'higher' }, value);
   for (let round = 0; round < run.rounds; round++) {
     const rateAt = (at: number, count: number) => requestRate(node, at, count, seconds);
-    add('floor', 'single records', 'requests/s', await rateAt(bare.port, 1));
-    add('odradek', 'single records', 'requests/s', await rateAt(port, 1));
-    if (proxy)
-      add('floor', 'single records, by Karapace', 'requests/s', await rateAt(proxy.port, 1));
+    if (which === 'all') {
+      add('floor', 'single records', 'requests/s', await rateAt(bare.port, 1));
+      add('odradek', 'single records', 'requests/s', await rateAt(port, 1));
+      if (proxy)
+        add('floor', 'single records, by Karapace', 'requests/s', await rateAt(proxy.port, 1));
+    }
     await clientRate(client, WARM_UP_SECONDS);
     add('floor', 'batches of 100', 'records/s', await clientRate(client, seconds));
     add('odradek', 'batches of 100', 'records/s', BATCH * (await rateAt(port, BATCH)));

@@ -13,6 +13,7 @@ import { freePort } from '../../harness/programs/ports.ts';
 import { java, pythonWith } from '../../harness/programs/toolchains.ts';
 import type { Score, Suite } from '../../harness/suite.ts';
 import { startBalancer } from './balancer.ts';
+import { checkBehindNginx, missingNginx } from './nginx.ts';
 import { checkPage } from './page.ts';
 
 const COUNT = 50;
@@ -22,11 +23,17 @@ const freeUrl = async (): Promise<string> => `http://127.0.0.1:${await freePort(
 export const gateway: Suite = {
   name: 'gateway',
   proves:
-    "clients of Confluent's REST Proxy work through a load balancer and with Apache Kafka, Schemathesis finds no fault, and a page shows each record once through kills",
+    "clients of Confluent's REST Proxy work through a load balancer and with Apache Kafka, Schemathesis finds no fault, idempotency keys hold behind nginx, and a page shows each record once through kills",
   inputs: ['packages/server'],
   ciParts: ['cluster'],
   hasLongRun: true,
-  async run(score, { only, all }) {
+  async run(score, { only, all, seed = 1 }) {
+    if (only.has('nginx')) {
+      if (missingNginx !== undefined) score.skip("the manual's block for nginx", missingNginx);
+      else await checkBehindNginx(score, seed);
+    }
+    const parts = ['cluster', 'apache', 'schemathesis'];
+    if (parts.filter((part) => only.has(part)).length === 0) return;
     const python = await pythonWith([join(import.meta.dirname, 'requirements.txt')]);
     if (!python.ok) return score.skip('gateway', python.missing);
     if (only.has('cluster')) await checkCluster(score, python.value);
@@ -70,6 +77,15 @@ async function checkApache(score: Score, python: string): Promise<void> {
   using _child = { [Symbol.dispose]: () => killGroup(child, 'SIGKILL') };
   await eventually(() => fetch(`${url}/health`), patience);
   await score.check('the Python clients work with Apache Kafka', () => checkClients(python, url));
+  await score.check('Apache Kafka stores concurrent repeats under a key once', async () => {
+    const post = async (key: string): Promise<string> => {
+      const asking = { method: 'POST', headers: { 'idempotency-key': key }, body: key };
+      return (await fetch(`${url}/topics/once/record`, asking)).text();
+    };
+    for (const [offset, key] of ['a', 'b', 'c'].entries())
+      for (const text of await Promise.all([key, key, key].map(post)))
+        assert.match(text, new RegExp(`"offset":${offset},`));
+  });
   await score.check('cursors and queues work with Apache Kafka', async () => {
     await using client = new Client({ bootstrapServers: node.bootstrap });
     const changes = [
