@@ -7,7 +7,7 @@ export interface Payload {
   readonly subject: string;
 }
 
-export interface System {
+interface System {
   add(data: Payload): Promise<unknown>;
   addAll(all: readonly Payload[]): Promise<unknown>;
   work(handler: (data: Payload) => void, concurrency: number): Promise<unknown>;

@@ -7,7 +7,7 @@
  * `run`: like any job. `single`: one such job at a time, after committing all before it. `copy`: write
  * it to the queue again, which resets its count. `fail`: give it up.
  */
-export type Treatment = 'run' | 'single' | 'copy' | 'fail';
+type Treatment = 'run' | 'single' | 'copy' | 'fail';
 
 /** One interruption is ordinary: a worker was killed, or gave the job back. */
 const SINGLE_FROM = 3;

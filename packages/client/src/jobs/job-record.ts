@@ -94,8 +94,6 @@ export function retryRecord(names: QueueNames, job: StoredJob, delayMs: number):
   const headers: Header[] = lastingHeaders(job.headers);
   headers.push({ key: jobHeaders.attempt, value: `${attemptOf(job) + 1}` });
   headers.push(wholeMs(delayHeaders.after, delayMs));
-  // If the acknowledgement is lost and the record fails again, there is still only one retry.
-  headers.push({ key: delayHeaders.id, value: `retry:${referenceOf(job)}` });
   return { topic: names.delayedTopic, key: keyOf(job), value: job.value, headers };
 }
 

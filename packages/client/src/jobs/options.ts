@@ -93,18 +93,24 @@ type Shapes<Options> = { readonly [Name in keyof Options]-?: shapes.Shape };
 export const BACKOFF_MS = 1000;
 const BACKOFF_MS_MAX = 3_600_000;
 const ID_LENGTH_MAX = 200;
+/** The broker's bounds. It would refuse the other jobs of the batch too. */
+const DELAY_MS_MAX = 100 * 365 * 86_400_000;
+const TIME_MS_MIN = Date.UTC(2000, 0);
 
 export const identifier: shapes.Shape = {
   what: `a string of 1 to ${ID_LENGTH_MAX} characters`,
   fits: (value) => typeof value === 'string' && value !== '' && value.length <= ID_LENGTH_MAX,
 };
 export const delay: shapes.Shape = {
-  what: 'a finite number of at least 0',
-  fits: (value) => shapes.amount.fits(value) && shapes.moment.fits(value),
+  what: 'milliseconds from 0 to 100 years',
+  fits: (value) => typeof value === 'number' && value >= 0 && value <= DELAY_MS_MAX,
 };
 const time: shapes.Shape = {
-  what: 'a valid Date or milliseconds since 1970',
-  fits: (value) => delay.fits(value instanceof Date ? value.getTime() : value),
+  what: 'a Date or milliseconds (not seconds) since 1970',
+  fits: (value) => {
+    const ms = value instanceof Date ? value.getTime() : value;
+    return typeof ms === 'number' && Number.isFinite(ms) && ms >= TIME_MS_MIN;
+  },
 };
 const anything: shapes.Shape = { what: 'anything', fits: () => true };
 const job: Shapes<JobOptions> = {

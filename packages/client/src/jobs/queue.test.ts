@@ -328,7 +328,8 @@ scene('mistakes are refused with advice', async ({ client, queue }) => {
   assert.throws(() => new Queue(client, 'a:b'), /no name for a queue/);
   await assert.rejects(queue.add(1, { delay: 5 } as object), /did you mean delayMs/);
   await assert.rejects(queue.add(1, { delayMs: Number.NaN }), /delayMs of add must be/);
-  await assert.rejects(queue.add(1, { delayMs: 1, at: 1 }), /only one/);
+  await assert.rejects(queue.add(1, { at: 1_800_000_000 }), /not seconds/);
+  await assert.rejects(queue.add(1, { delayMs: 1, at: 1.8e12 }), /only one/);
   await assert.rejects(queue.add(1, { headers: { 'deliver-at': '1' } }), /reserved/);
   await assert.rejects(queue.add(undefined as never), /cannot be serialized/);
   await assert.rejects(queue.add('x'.repeat(1e6) as never), /store the data elsewhere/);

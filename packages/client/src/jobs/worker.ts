@@ -22,6 +22,12 @@ const LAST_WRITES_MS = 3000;
 const FETCH_WAIT_MS = 200;
 /** Brokers are asked in turn, so a job at one waits while the worker waits at another. */
 const FETCH_WAIT_MS_OF_SEVERAL = 25;
+/**
+ * While jobs arrive singly and this close to each other, a fetch for each would cost more than the job.
+ * So the worker pauses between fetches. An idle worker, and one with a backlog, never does.
+ */
+const TRICKLE_MS = 2;
+const TRICKLE_JOBS = 32;
 const POLL_MS = 60_000;
 const TIMER_MS_MAX = 2 ** 31 - 1;
 const FIRST_PAUSE_MS = 100;
@@ -129,9 +135,14 @@ export class Worker {
         continue;
       }
       try {
+        const askedMs = clock.monotonicMs();
         const batches = await this.#consumer.poll({ timeoutMs: POLL_MS, recordsMax, signal });
+        const count = batches.reduce((sum, { recordCount }) => sum + recordCount, 0);
+        const isTrickle =
+          count < Math.min(recordsMax, TRICKLE_JOBS) && clock.monotonicMs() - askedMs < TRICKLE_MS;
         if (batches.length > 0) slots.take(batches);
         failureCount = 0;
+        if (isTrickle) await clock.sleep(TRICKLE_MS);
       } catch (error) {
         if (signal.aborted) return;
         warnings.warn('a worker cannot fetch jobs, and keeps trying', {
