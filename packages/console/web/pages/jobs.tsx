@@ -86,7 +86,7 @@ export function QueuePage({ name: queue }: { name: string }) {
               {...jobs}
               keyOf={({ reference }) => reference}
               columns={[
-                ['Job', undefined, ({ id }) => id, 'code'],
+                ['Job', undefined, ({ id }) => id],
                 ['Failed', undefined, ({ failedMs }) => time(failedMs)],
                 ['Attempt', undefined, ({ attempt }) => attempt, 'number'],
                 ['Reason', undefined, ({ reason }) => reason],
@@ -109,7 +109,7 @@ export function QueuePage({ name: queue }: { name: string }) {
 
 function Actions({ queue, job, onOpen }: { queue: string; job: FailedJob; onOpen: () => void }) {
   return (
-    <div class="row">
+    <>
       <button type="button" aria-label={`Details of ${job.id}`} onClick={onOpen}>
         Details
       </button>
@@ -124,7 +124,7 @@ function Actions({ queue, job, onOpen }: { queue: string; job: FailedJob; onOpen
       >
         <p>The job cannot be retried afterwards.</p>
       </Action>
-    </div>
+    </>
   );
 }
 
