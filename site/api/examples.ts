@@ -34,7 +34,7 @@ export const examples: Readonly<Record<string, Readonly<Record<string, Example>>
     RegistryClient: registrySerdes,
     RegistrySerde: registrySerdes,
   },
-  '@odradek/client/jobs': { Queue: fromPage('docs/client/jobs.md', 'Jobs') },
+  '@odradek/client/jobs': { Queue: fromPage('docs/client/jobs.md', 'Testing') },
   '@odradek/client/kafkajs': {
     Kafka: fromPage('docs/client/from-kafkajs.md', 'Migrating from KafkaJS'),
   },
