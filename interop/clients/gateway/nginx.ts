@@ -4,9 +4,10 @@ import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { setTimeout as pause } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { Client } from '@odradek/client';
-import { pause } from '@odradek/world/node';
+
 import { eventually } from '@odradek/world/testing';
 import fc from 'fast-check';
 import { type BrokerNode, scripts, startNode } from '../../harness/brokers/nodes.ts';

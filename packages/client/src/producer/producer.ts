@@ -173,7 +173,7 @@ export class Producer {
     shapes.check(records, shapes.iterable, 'records');
     this.#transactions?.checkOpen();
     const accumulator = this.#accumulator;
-    const results = new EachResult();
+    const results = new EachResult(records.length);
     for (const record of records) {
       try {
         const index = accumulator.tryAppend(record, true);

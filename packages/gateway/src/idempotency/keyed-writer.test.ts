@@ -132,7 +132,7 @@ test(`each record is stored once, through repeats at two gateways that are kille
       if (answer === undefined || answer.status === 503) continue;
       assert.equal(answer.status, 200, answer.text);
       for (const [index, { value }] of records.entries()) {
-        const { partition, offset } = answer.json.offsets[index];
+        const { partition, offset }: Record<string, number> = answer.json.offsets[index];
         assert.equal(told.get(value) ?? `${partition}@${offset}`, `${partition}@${offset}`);
         told.set(value, `${partition}@${offset}`);
       }

@@ -40,6 +40,7 @@ export class Writer {
   /** Records of one key keep their order. */
   async write(records: readonly NewRecord[]): Promise<Outcome[]> {
     const results = await this.#send(records);
+    if (results.every(isWritten)) return results;
     // Requests share batches, so one caller's invalid record must not fail another's.
     for (let round = 0; round < RESENDS_MAX && results.some(isShared); round++) {
       const indexes = resendable(records, results);
@@ -76,6 +77,10 @@ function drawnFrom(partitions: readonly PartitionMetadata[], draw: number): numb
     if ((partitions[index]?.leader ?? -1) >= 0) return index;
   }
   return first;
+}
+
+function isWritten(result: Acknowledgement | Error): result is Acknowledgement {
+  return !(result instanceof Error);
 }
 
 function isShared(result: unknown): boolean {

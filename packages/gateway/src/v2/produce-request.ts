@@ -5,8 +5,8 @@ import { codes } from '../base/errors.ts';
 import { partitionNumber } from '../base/names.ts';
 import { base64Text, headerOf } from '../records/encoders.ts';
 import { JsonReader, repeatedField } from '../records/json-reader.ts';
-import type { NewRecord } from '../records/writer.ts';
 import { checkRecordCount } from '../routing/write.ts';
+import { emptyRecord, type GivenRecord, readCompactRecords } from './compact-request.ts';
 
 const IN_MILLISECONDS = 'expected milliseconds since 1970, and this looks like another unit';
 
@@ -34,8 +34,6 @@ const schemas = z.object(schemaFields);
 const recordNames = Object.keys(recordFields) as (keyof typeof recordFields)[];
 const bodyNames = ['records', ...Object.keys(schemaFields)];
 
-type GivenRecord = { -readonly [Name in keyof NewRecord]: NewRecord[Name] };
-
 export interface ProduceRequest {
   readonly records: GivenRecord[];
   readonly schemas: z.output<typeof schemas>;
@@ -44,6 +42,8 @@ export interface ProduceRequest {
 }
 
 export function readProduceRequest(bytes: Buffer, topic: string): ProduceRequest {
+  const usual = readCompactRecords(bytes, topic);
+  if (usual !== undefined) return { records: usual, firstWithoutValue: undefined, schemas: {} };
   const reader = JsonReader.ofBody(bytes);
   const records: GivenRecord[] = [];
   let given: Record<string, unknown> | undefined;
@@ -74,14 +74,7 @@ export function readProduceRequest(bytes: Buffer, topic: string): ProduceRequest
 }
 
 function readRecord(reader: JsonReader, topic: string): GivenRecord {
-  const record: GivenRecord = {
-    topic,
-    partition: undefined,
-    key: undefined,
-    value: undefined,
-    headers: undefined,
-    timestamp: undefined,
-  };
+  const record = emptyRecord(topic);
   for (let more = reader.enterObject('A record'); more; more = reader.hasMoreMembers()) {
     const name = reader.name(recordNames, 'A record');
     if (record[name] !== undefined) throw repeatedField('A record', name);

@@ -115,7 +115,12 @@ function isPlainJson(contentType = ''): boolean {
 }
 
 function namesSchema({ schemas }: ProduceRequest, part: Part): boolean {
-  return (schemas[`${part}_schema`] ?? schemas[`${part}_schema_id`] ?? undefined) !== undefined;
+  // Names that are put together would be looked up in the runtime's table for each request.
+  const named =
+    part === 'key'
+      ? (schemas.key_schema ?? schemas.key_schema_id)
+      : (schemas.value_schema ?? schemas.value_schema_id);
+  return named !== undefined && named !== null;
 }
 
 function formatOf(contentType: string | undefined): V2Format {
