@@ -22,7 +22,7 @@ export const ORDERS_IN_POSTGRES = `CREATE TABLE "shop.page-views" AS SELECT 1::b
 
 const EVERY_TYPE = `SELECT true AS boolean, (-128)::TINYINT AS tinyint, 2147483647 AS integer,
   9223372036854775807 AS bigint, 18446744073709551615::UBIGINT AS ubigint,
-  -12345678901234567890.0123456789 AS decimal, 0.1::FLOAT AS float, 1e300::DOUBLE AS double,
+  -12345678901234567890.0123456789 AS decimal, 0.1::REAL AS float, 1e300::DOUBLE AS double,
   'Žofie "😀"' AS varchar, '{"a":1}'::JSON AS json, '\\x00\\xFF'::BLOB AS blob,
   'a0eebc99-9c0b-4ef8-bb6d-6bb9bd380a11'::UUID AS uuid, DATE '1969-12-31' AS date,
   TIME '23:59:59.000001' AS time, TIMESTAMP '2026-03-01 09:30:00.25' AS timestamp,

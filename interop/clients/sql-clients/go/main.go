@@ -58,7 +58,7 @@ func main() {
 	expect("Grafana's tables", `[["shop.page-views"] [orders]]`, tables, simple)
 	expect("Grafana's columns", "[[id bigint] [country text] [total double precision]", columnsOf("orders"), simple)
 	expect("Grafana's columns of a quoted name", "[[n bigint]", columnsOf(`"shop.page-views"`))
-	expect("Grafana's time series", "[[1.77232326e+09 60] [1.77232332e+09 30]]", panel, simple)
+	expect("Grafana's time series", "[[1772323260 60] [1772323320 30]]", `SELECT "time"::bigint, orders FROM (`+panel+`) p`, simple)
 	expect("a described statement with binary parameters", "[[8 CZ 8.5]]",
 		"SELECT id, country, total FROM orders WHERE id = ANY($1) AND country = $2 AND total > $3", []int64{4, 7, 8}, "CZ", 5)
 	report("values of every type are the same as text and binary", everyType(connection))

@@ -34,6 +34,7 @@ test('operators and casts have the answers of PostgreSQL', async () => {
     'ARRAY[1, NULL] @> ARRAY[NULL::int]': 'false',
     '(ARRAY[1, 2])[-1]': null,
     '(1, NULL) > (1, 2)': null,
+    'corr(1, 2) OVER ()': null,
     '1 <> ALL(NULL::int[])': null,
     "'{\"a\":{\"b\":1}}'::json->'a'->>'b' = '1'": 'true',
   };

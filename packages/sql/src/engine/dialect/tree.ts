@@ -1,4 +1,5 @@
 /** DuckDB's syntax tree, as `json_serialize_sql` writes it. */
+import { quotedName } from '../../model/types.ts';
 import type { Database } from '../database.ts';
 import { Text } from '../text.ts';
 
@@ -93,9 +94,14 @@ export function sqlOf(database: Database, tree: unknown): Promise<string> {
 
 /** Without locations, where an unknown one is a number too large for JavaScript. */
 export function jsonOf(tree: unknown): string {
-  return JSON.stringify(tree, (key, value: unknown) =>
-    key.startsWith('query_location') ? undefined : value,
-  );
+  return JSON.stringify(tree, (key, value: Node | null) => {
+    if (key.startsWith('query_location')) return undefined;
+    // DuckDB writes the name of a window function without quotes.
+    const name = value?.class === 'WINDOW' ? value.function_name : undefined;
+    return name?.includes(' ') && !name.startsWith('"')
+      ? { ...value, ...nameOf(quotedName(name)) }
+      : value;
+  });
 }
 
 function nameOf(name: string): Node {
