@@ -55,6 +55,12 @@ export function launchGateway(launch: LaunchOptions): SocketServer {
   });
   return {
     accept: (socket) => child.accept(socket),
-    stop: () => child.stop().finally(closeKeyLog),
+    async stop() {
+      try {
+        await child.stop();
+      } finally {
+        await closeKeyLog();
+      }
+    },
   };
 }

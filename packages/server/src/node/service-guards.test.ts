@@ -169,3 +169,17 @@ test("a query has its user's permissions and the console's masks, and is audited
     assert.match(text, /"refusal","principal":"User:app".*FROM wages/);
   });
 });
+
+test('a node keeps the idempotency keys of a user who may only write one topic', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'odradek-guards-'));
+  await using node = await start(folder.path, { 'gateway.listener': 'http://127.0.0.1:0' });
+  await using client = clientOf(node, 'admin');
+  await client.admin().createTopics([{ name: 'orders', partitions: 1 }]);
+  await client.admin().createAcls([allow('app', 'write', 'topic', 'orders')]);
+  const url = `${node.urls.get('gateway.listener')}/topics/orders/record`;
+  const headers = { authorization: `Basic ${btoa('app:app')}`, 'idempotency-key': 'k' };
+  for (const _ of [1, 2]) {
+    const response = await fetch(url, { method: 'POST', headers, body: 'x' });
+    assert.match(await response.text(), /"offset":0,/);
+  }
+});
