@@ -5,7 +5,7 @@ import type { ShareConsumer } from '../share-consumer/share-consumer.ts';
 import { Fifo } from '../waiting/fifo.ts';
 import { errorOf, JobAbortedError } from './errors.ts';
 import { FetchAhead } from './fetch-ahead.ts';
-import { mayRelease, treatmentOf } from './interruptions.ts';
+import { treatmentOf } from './interruptions.ts';
 import { type JobHandler, RunningJob } from './job.ts';
 import type { WorkSettings } from './options.ts';
 import type { Outcomes } from './outcomes.ts';
@@ -127,7 +127,8 @@ export class Slots {
         `the job was interrupted ${record.deliveryCount - 1} times: it may crash its worker, or block the event loop until its lock expires`,
       );
       this.#store(held, this.#parts.outcomes.fail(record, 'interrupted', error));
-    } else if (treatment === 'copy' || this.#isStopping) this.#giveBack(held);
+    } else if (treatment === 'copy' || this.#isStopping)
+      this.#giveBack(held, { isCopied: treatment === 'copy' });
     else (held.isSingle ? this.#singles : this.#waiting).push(held);
   }
 
@@ -225,9 +226,13 @@ export class Slots {
     if (held.isSingle) this.#isSingleRunning = false;
   }
 
-  #giveBack(held: Held): void {
+  /** The broker counts no delivery of a job that has not started. */
+  #giveBack(held: Held, { isCopied = false } = {}): void {
     if (held.isLost) this.#forget(held);
-    else this.#store(held, this.#parts.outcomes.giveBack(held.record));
+    else if (held.job === undefined && !isCopied) {
+      held.state = 'gone';
+      held.record.giveBack();
+    } else this.#store(held, this.#parts.outcomes.giveBack(held.record));
   }
 
   /** Its lock is lost, so the broker delivers it again. The consumer keeps it until it is acknowledged. */
@@ -273,7 +278,7 @@ export class Slots {
       const held = this.#waiting.shift();
       if (held === undefined) return;
       const isStale = nowMs - held.sinceMs >= WAIT_MS_MAX;
-      if (isStale && mayRelease(held.record.deliveryCount)) this.#giveBack(held);
+      if (isStale) this.#giveBack(held);
       else this.#waiting.push(held);
     }
   }
