@@ -1,4 +1,5 @@
 /** The times of a cron expression in a time zone. Spec: crontab(5), with an optional first field for seconds. */
+import { Zone } from './zone.ts';
 
 export class CronError extends Error {}
 
@@ -36,15 +37,15 @@ const aliases: ReadonlyMap<string, string> = new Map([
   ['@monthly', '0 0 1 * *'],
   ['@yearly', '0 0 1 1 *'],
 ]);
-/** By names in lower case, of which there are only so many. A format takes 30 kB. */
-const formats = new Map<string, Intl.DateTimeFormat>();
+/** By names in lower case, of which there are only so many. */
+const zones = new Map<string, Zone>();
 
 export class Cron {
   /** In the order of `fields`. */
   readonly #allowed: readonly ReadonlySet<number>[];
   /** If both the day and the weekday are restricted, either is enough. */
   readonly #takesEitherDay: boolean;
-  readonly #format: Intl.DateTimeFormat;
+  readonly #zone: Zone;
 
   /** Throws `CronError`. */
   constructor(expression: string, zone = 'UTC') {
@@ -57,7 +58,7 @@ export class Cron {
       );
     this.#allowed = fields.map((field, index) => valuesOf(parts[index] ?? '', field));
     this.#takesEitherDay = [parts[3], parts[5]].every((part) => !/^[*?]/.test(part ?? ''));
-    this.#format = formatOf(zone);
+    this.#zone = zoneNamed(zone);
     if (this.#nextLocal(0) === Infinity) throw new CronError('none of its months has such a day');
   }
 
@@ -85,7 +86,7 @@ export class Cron {
     const offsets = this.#offsetsAround(local);
     const candidates = offsets.map((offset) => local - offset);
     const times = candidates.filter(
-      (time) => offsets.length === 1 || time + this.#offsetAt(time) === local,
+      (time) => offsets.length === 1 || time + this.#zone.offsetAt(time) === local,
     );
     const isSkipped = times.length === 0;
     if (this.#allowed[2]?.size === 24) return { times, isSkipped };
@@ -94,13 +95,9 @@ export class Cron {
 
   /** The earlier one comes first. */
   #offsetsAround(timeMs: number): number[] {
-    return [...new Set([this.#offsetAt(timeMs - DAY_MS), this.#offsetAt(timeMs + DAY_MS)])];
-  }
-
-  #offsetAt(timeMs: number): number {
-    const [, sign, hours = 0, minutes = 0] =
-      /([+-])(\d\d):(\d\d)/.exec(this.#format.format(timeMs)) ?? [];
-    return (sign === '-' ? -1 : 1) * (Number(hours) * 60 + Number(minutes)) * 60_000;
+    return [
+      ...new Set([this.#zone.offsetAt(timeMs - DAY_MS), this.#zone.offsetAt(timeMs + DAY_MS)]),
+    ];
   }
 
   /** Local times are counted as if they were in UTC. */
@@ -156,18 +153,15 @@ function valuesOf(text: string, { name, min, max, words = [] }: Field): Set<numb
   return values;
 }
 
-function formatOf(zone: string): Intl.DateTimeFormat {
-  const key = zone.toLowerCase();
+function zoneNamed(name: string): Zone {
   try {
-    const format =
-      formats.get(key) ??
-      new Intl.DateTimeFormat('en', { timeZone: zone, timeZoneName: 'longOffset' });
-    formats.set(key, format);
-    return format;
+    const zone = zones.get(name.toLowerCase()) ?? new Zone(name);
+    zones.set(name.toLowerCase(), zone);
+    return zone;
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     throw new CronError(
-      `the time zone "${zone.slice(0, 50)}" is unknown; use a name such as Europe/Prague`,
+      `the time zone "${name.slice(0, 50)}" is unknown; use a name such as Europe/Prague`,
     );
   }
 }

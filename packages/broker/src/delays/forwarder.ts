@@ -13,9 +13,15 @@ import { exponentialMs, pauseOn, RepeatedWarnings, type World } from '@odradek/w
 import { STAGED_BYTES_MAX } from '../config/staging-topics.ts';
 import type { Replica } from '../replicas/replica.ts';
 import type { DelayReport } from '../report/delay-host.ts';
-import { STATE_HEADER, stateText } from './staged.ts';
 import { stagedLogOf } from './staged-log.ts';
-import { type Delivery, type Limits, type Step, Timeline } from './timeline.ts';
+import {
+  BEHIND_MS_MAX,
+  type Delivery,
+  type Limits,
+  ownRecordsOf,
+  type Step,
+  Timeline,
+} from './timeline.ts';
 
 export interface ForwarderParts {
   readonly world: World;
@@ -141,6 +147,11 @@ export class Forwarder {
         this.#checkLeading();
         if (this.#replica.logStartOffset > timeline.checkpoint.startOffset)
           throw new Error('waiting records have been deleted');
+        if (clock.nowMs() < timeline.reachedMs - BEHIND_MS_MAX)
+          this.#warn(
+            'the clock has been set back, so a schedule may fire again for times that have passed',
+            {},
+          );
         const step = timeline.step(clock.nowMs());
         const deletes =
           clock.monotonicMs() - deletedMs >= DELETE_EVERY_MS && this.#isWorthDeleting(timeline);
@@ -176,25 +187,9 @@ export class Forwarder {
     const { topic, partition } = this.#replica;
     do producer.beginTransaction();
     while (!(await this.#sendDeliveries(producer, timeline, step)));
-    const stateOf = (state: Parameters<typeof stateText>[1]) => ({
-      key: STATE_HEADER,
-      value: stateText(this.leaderEpoch, state),
-    });
-    const copies = step.copies.map(
-      ({ waiting, content: { key, value, headers, scheduleHeaders } }) => ({
-        ...{ topic, partition, key, value },
-        headers: [
-          ...headers,
-          ...(waiting.type === 'schedule' ? scheduleHeaders : []),
-          stateOf(waiting),
-        ],
-      }),
-    );
-    // It comes last, so a backup that has the checkpoint has all that the checkpoint refers to.
-    const ranges = await producer.sendAll([
-      ...copies,
-      { topic, partition, headers: [stateOf(timeline.checkpoint)] },
-    ]);
+    // Only now, or a backup could have the checkpoint without the records that were delivered.
+    const own = ownRecordsOf(step, timeline.checkpoint, this.leaderEpoch);
+    const ranges = await producer.sendAll(own.map((record) => ({ ...record, topic, partition })));
     await producer.commitTransaction({ signal: this.#stopping.signal });
     const last = ranges.at(-1);
     timeline.written(last === undefined ? 0 : last.baseOffset + last.recordCount);
@@ -207,7 +202,7 @@ export class Forwarder {
     const deliveries = [...step.deliveries];
     const partition = this.#parts.keepsPartition() ? this.#replica.partition : undefined;
     const results = await producer.sendEach(
-      deliveries.map((each) => this.#recordOf(each, partition)),
+      deliveries.map((each) => ({ ...this.#recordOf(each), partition, timestamp: step.nowMs })),
     );
     const failure = results.find((result) => result instanceof Error);
     if (failure === undefined) return true;
@@ -230,12 +225,9 @@ export class Forwarder {
     return false;
   }
 
-  #recordOf(
-    { dueMs, content: { key, value, headers } }: Delivery,
-    partition: number | undefined,
-  ): ProducerRecord {
+  #recordOf({ dueMs, content: { key, value, headers } }: Delivery): ProducerRecord {
     const due = { key: delayHeaders.due, value: String(dueMs) };
-    return { topic: this.#parts.target, partition, key, value, headers: [...headers, due] };
+    return { topic: this.#parts.target, key, value, headers: [...headers, due] };
   }
 
   /** A deletion leaves a checkpoint and the end of its transaction, which must not lead to the next one. */

@@ -14,6 +14,7 @@ import { abortedBatches } from '../shares/read-batches.ts';
 export interface StagedLog {
   /** Records before it belong to no open transaction. */
   readonly stableOffset: number;
+  readonly endOffset: number;
   /** Visits some records from `from` on, but none from `to` on, and returns the offset after them. */
   read(from: number, to: number, visit: (record: RecordView) => void): number;
 }
@@ -24,6 +25,9 @@ export function stagedLogOf(replica: Replica): StagedLog {
   return {
     get stableOffset() {
       return replica.lastStableOffset;
+    },
+    get endOffset() {
+      return replica.endOffset;
     },
     read(from, to, visit) {
       const options = { bytesMax: READ_BYTES, upTo: replica.lastStableOffset, minOneBatch: true };

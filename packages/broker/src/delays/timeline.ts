@@ -2,7 +2,7 @@
  * Decides what a staging partition delivers, and when. It takes the records of the log and their due times in the
  * order of time, so a backlog has the same result as if each had been handled at once. See decision 0073.
  */
-import type { RecordView } from '@odradek/wire/records';
+import type { NewRecord, RecordView } from '@odradek/wire/records';
 import { assert } from '@odradek/world/assert';
 import {
   type Checkpoint,
@@ -13,6 +13,7 @@ import {
   type Staged,
   shortName,
   stagedOf,
+  stateText,
   type Waiting,
 } from './staged.ts';
 import type { StagedLog } from './staged-log.ts';
@@ -33,6 +34,7 @@ export type Copy = Pick<Entry, 'waiting' | 'content'>;
 export interface Step {
   readonly deliveries: Delivery[];
   readonly copies: Copy[];
+  readonly nowMs: number;
   bytes: number;
 }
 
@@ -51,10 +53,38 @@ interface Unread {
   endOffset: number;
 }
 
+/** It is forgotten at a time, or when its key is cancelled. */
+interface KnownId {
+  readonly untilMs: number;
+  readonly key: string | undefined;
+  readonly since: number;
+}
+
 const ID_MS = 3_600_000;
 /** A clock that is further behind the cursor has been set back, and waiting for it would delay all records. */
-const BEHIND_MS_MAX = 10_000;
+export const BEHIND_MS_MAX = 10_000;
 const STATE_NAME = Buffer.from(STATE_HEADER);
+
+/** The checkpoint comes last, so a backup that has it has all that it refers to. */
+export function ownRecordsOf(
+  { copies }: Step,
+  checkpoint: Checkpoint,
+  leaderEpoch: number,
+): Omit<NewRecord, 'timestamp'>[] {
+  const stateOf = (state: Waiting | Checkpoint) => ({
+    key: STATE_HEADER,
+    value: stateText(leaderEpoch, state),
+  });
+  const records = copies.map(({ waiting, content: { key, value, headers, scheduleHeaders } }) => ({
+    ...{ key, value },
+    headers: [
+      ...headers,
+      ...(waiting.type === 'schedule' ? scheduleHeaders : []),
+      stateOf(waiting),
+    ],
+  }));
+  return [...records, { key: null, value: null, headers: [stateOf(checkpoint)] }];
+}
 
 export class Timeline {
   readonly #log: StagedLog;
@@ -63,8 +93,7 @@ export class Timeline {
   readonly #onInvalid: (offset: number, reason: string) => void;
   /** By key, the offset of its last cancellation, and in that order. */
   readonly #cancelled = new Map<string, number>();
-  /** By id, when it is forgotten. */
-  readonly #ids = new Map<string, number>();
+  readonly #ids = new Map<string, KnownId>();
   #unread: Unread[] = [];
   #cursor: Position = { timeMs: 0, offset: Infinity };
   #readOffset = 0;
@@ -106,9 +135,11 @@ export class Timeline {
 
   /** When the next step may find work, unless the log grows. */
   get nextMs(): number {
-    const hasRecords = this.#readOffset < this.#log.stableOffset;
-    const dueMs = this.#waiting.nextMs;
-    return Math.max(this.#cursor.timeMs, hasRecords ? 0 : dueMs > this.#heldMs ? Infinity : dueMs);
+    const { stableOffset, endOffset } = this.#log;
+    if (this.#readOffset < stableOffset) return this.#cursor.timeMs;
+    return stableOffset < endOffset
+      ? Infinity
+      : Math.max(this.#cursor.timeMs, this.#waiting.nextMs);
   }
 
   /** Rebuilds the state from the log, which must be stable up to `end`. It yields between reads. */
@@ -127,7 +158,7 @@ export class Timeline {
   }
 
   step(nowMs: number): Step {
-    const step: Step = { deliveries: [], copies: [], bytes: 0 };
+    const step: Step = { deliveries: [], copies: [], nowMs, bytes: 0 };
     if (nowMs >= this.#cursor.timeMs) {
       if (this.#advance(nowMs, step) && this.#isSparse) this.#moveOldest(step);
     } else if (nowMs < this.#cursor.timeMs - BEHIND_MS_MAX) {
@@ -183,6 +214,8 @@ export class Timeline {
     const { recordsMax, bytesMax } = this.#limits.step;
     for (let count = 0; count < recordsMax && step.bytes < bytesMax; count++) {
       const record = this.#nextRecord();
+      // A cancellation or a schedule that is not committed yet must come before all that is due after it.
+      if (record === undefined && this.#readOffset < this.#log.endOffset) return false;
       const timeMs = Math.max(
         this.#cursor.timeMs,
         Math.min(nowMs, record?.timestamp ?? nowMs, this.#heldMs),
@@ -190,7 +223,7 @@ export class Timeline {
       const entry = this.#waiting.peek(timeMs);
       if (entry === undefined) {
         this.#cursor = { timeMs, offset: Infinity };
-        if (record === undefined) return this.#readOffset >= this.#log.stableOffset;
+        if (record === undefined) return true;
         this.#fetched.pop();
         this.#readOffset = record.offset + 1;
         this.#take(record, step);
@@ -235,19 +268,36 @@ export class Timeline {
     step: Step,
   ): void {
     const { timeMs } = this.#cursor;
-    if ((this.#ids.get(id) ?? 0) > timeMs) return;
+    if (this.#isKnown(id)) return;
     const since = this.#readOffset;
     const [waiting, content] = [{ type: 'record', dueMs, since } as const, contentOf(record)];
     if (dueMs > timeMs) this.#copy(step, waiting, content);
     else this.#deliver(step, { dueMs, waiting, content });
     const untilMs = Math.max(dueMs, timeMs) + ID_MS;
+    const { key } = content;
     const value = Buffer.from(id, 'latin1');
-    this.#ids.set(id, untilMs);
+    const size = value.length + (key?.length ?? 0);
+    this.#ids.set(id, { untilMs, key: nameOf(key), since });
     this.#copy(
       step,
       { type: 'id', dueMs: untilMs, since },
-      { key: null, value, headers: [], scheduleHeaders: [], size: value.length },
+      { key, value, headers: [], scheduleHeaders: [], size },
     );
+  }
+
+  #isKnown(id: string): boolean {
+    const known = this.#ids.get(id);
+    return (
+      known !== undefined &&
+      known.untilMs > this.#cursor.timeMs &&
+      !this.#isCancelledSince(known.key, known.since)
+    );
+  }
+
+  /** A later record may have taken the id again. */
+  #forgetId({ value }: Content): void {
+    const id = value?.toString('latin1') ?? '';
+    if (!this.#isKnown(id)) this.#ids.delete(id);
   }
 
   #pass(entry: Entry, step: Step): void {
@@ -260,11 +310,9 @@ export class Timeline {
   }
 
   #deliver(step: Step, delivery: Delivery): void {
-    const { waiting, content, dueMs } = delivery;
-    if (waiting.type === 'id') {
-      const id = content.value?.toString('latin1') ?? '';
-      if (this.#ids.get(id) === dueMs) this.#ids.delete(id);
-    } else if (!this.#isCancelled(delivery)) {
+    const { waiting, content } = delivery;
+    if (waiting.type === 'id') this.#forgetId(content);
+    else if (!this.#isCancelled(delivery)) {
       step.deliveries.push(delivery);
       step.bytes += content.size;
     }
@@ -272,9 +320,12 @@ export class Timeline {
 
   /** Moves waiting records to the end of the log, so that the finished ones around them can be deleted. */
   #moveOldest(step: Step): void {
-    for (const entry of this.#waiting.takeOldest())
+    for (const entry of this.#waiting.takeOldest()) {
+      const { waiting, content, dueMs } = entry;
       if (!this.#isCancelled(entry))
-        this.#copy(step, { ...entry.waiting, since: this.#readOffset }, entry.content, entry.dueMs);
+        this.#copy(step, { ...waiting, since: this.#readOffset }, content, dueMs);
+      else if (waiting.type === 'id') this.#forgetId(content);
+    }
   }
 
   #copy(step: Step, waiting: Waiting, content: Content, dueMs = this.#dueMsOf(waiting, 0)): void {
@@ -300,7 +351,12 @@ export class Timeline {
     const { waiting } = staged;
     const dueMs = this.#dueMsOf(waiting, offset);
     if (isRead && !isAfter(dueMs, offset, this.#cursor)) return;
-    if (waiting.type === 'id') this.#ids.set(record.value?.toString('latin1') ?? '', dueMs);
+    if (waiting.type === 'id')
+      this.#ids.set(record.value?.toString('latin1') ?? '', {
+        untilMs: dueMs,
+        key: nameOf(record.key),
+        since: waiting.since,
+      });
     if (isRead) this.#waiting.add(record, waiting, dueMs);
     else this.#noteUnread(dueMs, waiting.since);
   }
@@ -316,12 +372,12 @@ export class Timeline {
     this.#cancelled.set(name, record.offset);
   }
 
-  #isCancelled({ waiting, content: { key } }: Copy): boolean {
-    return (
-      key !== null &&
-      this.#cancelled.size > 0 &&
-      (this.#cancelled.get(shortName(key)) ?? -1) >= waiting.since
-    );
+  #isCancelled({ waiting, content }: Copy): boolean {
+    return this.#cancelled.size > 0 && this.#isCancelledSince(nameOf(content.key), waiting.since);
+  }
+
+  #isCancelledSince(key: string | undefined, since: number): boolean {
+    return key !== undefined && (this.#cancelled.get(key) ?? -1) >= since;
   }
 
   #dueMsOf(waiting: Waiting, offset: number): number {
@@ -340,4 +396,8 @@ export class Timeline {
       return undefined;
     }
   }
+}
+
+function nameOf(key: Buffer | null): string | undefined {
+  return key === null ? undefined : shortName(key);
 }

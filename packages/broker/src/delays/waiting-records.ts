@@ -55,7 +55,9 @@ export class WaitingRecords {
 
   /** No record is due earlier. */
   get nextMs(): number {
-    return this.#loaded.at(-1)?.dueMs ?? Math.max(this.times.dueMin, this.#horizon.timeMs);
+    const { timeMs, offset } = this.#horizon;
+    const unloadedMs = offset === Infinity ? timeMs + 1 : timeMs;
+    return this.#loaded.at(-1)?.dueMs ?? Math.max(this.times.dueMin, unloadedMs);
   }
 
   add(record: RecordView, waiting: Waiting, dueMs: number): void {

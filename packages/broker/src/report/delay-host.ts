@@ -7,7 +7,6 @@ import type { Metadata } from '../metadata/metadata.ts';
 import type { MetricFamily } from '../metrics/registry.ts';
 import type { Replica } from '../replicas/replica.ts';
 import type { ReplicaSet } from '../replicas/replica-set.ts';
-import type { OutgoingSecurity } from '../security/outgoing.ts';
 
 export interface DelayParts {
   readonly world: World;
@@ -16,7 +15,8 @@ export interface DelayParts {
   readonly replicas: Pick<ReplicaSet, 'byName'>;
   readonly site: { readonly sendsClientsAway: boolean; onChange(listener: () => void): () => void };
   readonly stagingTopics: ReadonlySet<string>;
-  readonly ownClient: () => OutgoingSecurity & { readonly bootstrapServers: string };
+  /** The options of a client, also those with the node's own identity. */
+  readonly ownClient: () => { readonly bootstrapServers: string };
 }
 
 /** Of one staging partition. */
