@@ -52,6 +52,8 @@ const ofIncidents = new Set([
   'odradek_iceberg_table_stalled',
   // The tests of cluster links scrape these.
   'odradek_link_failed_partitions',
+  'odradek_delayed_behind_seconds',
+  'odradek_delayed_refused_records_total',
   'odradek_link_lag_seconds',
   'odradek_link_left_behind_records',
   'odradek_link_missed_offsets',

@@ -359,6 +359,18 @@ const alerts: readonly Alert[] = [
     summary: 'No standby site has a recent recovery point',
   },
   {
+    problem: 'DelayedRecordsLate',
+    expr: 'max by (job, topic) (odradek_delayed_behind_seconds) > 60',
+    for: '1m',
+    summary: 'The delayed records of $topic are not delivered in time',
+  },
+  {
+    problem: 'DelayedRecordsRefused',
+    expr: 'sum by (job, topic) (increase(odradek_delayed_refused_records_total[5m])) > 0',
+    for: '1m',
+    summary: 'The topic $topic refuses a delayed record',
+  },
+  {
     problem: 'GroupBehind',
     expr: exceptViews(
       `max by (job, consumergroup, topic) (${LAG_SECONDS} > 600 and ${offsetChanges} > 0) unless on (consumergroup, topic) ${withGroup(`${TABLE}_stalled`)}`,

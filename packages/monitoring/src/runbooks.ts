@@ -380,6 +380,24 @@ export const runbooks = {
       '`odradek links describe LINK --partitions` shows the offsets at which to read them there. The report ends with the link, or with a failback.',
     ],
   },
+  DelayedRecordsLate: {
+    severity: 'critical',
+    meaning:
+      'Delayed records, jobs or schedules of a topic have been held up for over a minute. They are not lost.',
+    steps: [
+      'The log of the broker has the reason, such as a topic without a leader, after `delayed records cannot be delivered now`.',
+      'Without such a line, a transaction that has written to the topic `__delayed.TOPIC` is still open. `kafka-transactions.sh find-hanging` names it.',
+    ],
+  },
+  DelayedRecordsRefused: {
+    severity: 'warning',
+    meaning:
+      'A topic refuses a delayed record that is due, for its size or its schema. The record is tried again each minute.',
+    steps: [
+      'The log of the broker has the reason, after `a topic refuses a delayed record`.',
+      'Change the setting of the topic, or cancel the record by its key.',
+    ],
+  },
   SiteWaits: {
     severity: 'critical',
     meaning:
