@@ -4,6 +4,7 @@
  *
  * Its promise never rejects. Instead, each record's error is thrown when its result is requested.
  */
+import { assert } from '@odradek/world/assert';
 import type { Refusal } from './refusal.ts';
 import type { Run } from './runs.ts';
 
@@ -77,6 +78,7 @@ export class Delivery {
   }
 
   settle(piece: Piece): void {
+    assert(this.#unsettled > 0, 'each part of a batch gets one result');
     this.#pieces.push(piece);
     this.#unsettled -= 1;
     if (this.#unsettled === 0) this.#resolve(this);

@@ -16,6 +16,18 @@ const producerOf = ({ world }: ScriptedContext, options: ProducerOptions = {}): 
   );
 
 suite('a producer', () => {
+  test('fails the records in flight when its time to close is over', () =>
+    play(async (context) => {
+      context.broker.addTopic('t', 1);
+      serveProduce(context.broker);
+      const producer = producerOf(context, { lingerMs: 0 });
+      await producer.send({ topic: 't', value: 'a' });
+      context.broker.on(wire.produce.request, wire.produce.response, () => 'silence');
+      const results = producer.sendEach([{ topic: 't', value: 'b' }]);
+      await assert.rejects(producer.close({ timeoutMs: 100 }), TimeoutError);
+      assert.ok((await results)[0] instanceof ClosedError);
+    }));
+
   test('returns each record’s offset', () =>
     play(async (context) => {
       context.broker.addTopic('t', 2);

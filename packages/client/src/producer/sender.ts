@@ -51,6 +51,7 @@ export class Sender {
   #flushCount = 0;
   /** Set while a transaction is being aborted. Failed batches are not retried then. */
   #aborting: Error | undefined;
+  #isAbandoned = false;
 
   constructor(
     cluster: Cluster,
@@ -100,6 +101,7 @@ export class Sender {
 
   /** Fails all unacknowledged batches. */
   abandon(error: Error): void {
+    this.#isAbandoned = true;
     this.#timer?.cancel();
     for (const batch of this.#accumulator.incomplete) this.#fail(batch, error);
     this.#accumulator.active.clear();
@@ -285,6 +287,8 @@ export class Sender {
       },
       failed: (error) => {
         done();
+        // The batches have their results already.
+        if (this.#isAbandoned) return;
         this.#nodes.findLeaders();
         for (const { queue, batch } of sent) this.#onError(queue, batch, error);
       },
