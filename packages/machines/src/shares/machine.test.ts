@@ -93,8 +93,8 @@ suite('the coordinator of share state', () => {
       errorMessage: null,
       stateEpoch: 3,
       leaderEpoch: 0,
-      startOffset: 10,
-      deliveryCompleteCount: 5,
+      startOffset: batch.lastOffset + 1,
+      deliveryCompleteCount: 0,
     });
   });
 

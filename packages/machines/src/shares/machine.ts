@@ -18,7 +18,7 @@ import {
   UNINITIALIZED,
 } from './requests.ts';
 import { applyShareEntry, type ShareStates, type StoredShare, shareKeyText } from './state.ts';
-import { combineBatches } from './state-batches.ts';
+import { combineBatches, firstUnfinished } from './state-batches.ts';
 
 interface ShareStateSettings {
   /** How many partitions a topic has; undefined when there is no such topic. */
@@ -138,7 +138,12 @@ export class ShareStateMachine
       return { entries: [], reply: { ...unknown, ...refusal } };
     }
     if (share === undefined) return { entries: [], reply: unknown };
-    const { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount } = share.current;
+    const { stateEpoch, leaderEpoch, stateBatches } = share.current;
+    // A write has the start offset from before its change, and may be the last for a long time.
+    const startOffset = firstUnfinished(stateBatches, share.current.startOffset);
+    const passedCount = startOffset - share.current.startOffset;
+    const storedCount = share.current.deliveryCompleteCount;
+    const deliveryCompleteCount = Math.max(Math.min(storedCount, 0), storedCount - passedCount);
     return {
       entries: [],
       reply: { ...done, stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount },

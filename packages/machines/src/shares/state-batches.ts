@@ -6,11 +6,23 @@
  * never goes back, so the order of writes does not matter.
  * Spec: KIP-932; Kafka's PersisterStateBatchCombiner.
  */
+import { isTerminal } from './record-states.ts';
+
 export interface StateBatch {
   readonly firstOffset: number;
   readonly lastOffset: number;
   readonly deliveryState: number;
   readonly deliveryCount: number;
+}
+
+/** The first offset from `startOffset` on that may still be delivered. */
+export function firstUnfinished(batches: readonly StateBatch[], startOffset: number): number {
+  let offset = startOffset;
+  for (const { firstOffset, lastOffset, deliveryState } of batches) {
+    if (firstOffset !== offset || !isTerminal(deliveryState)) break;
+    offset = lastOffset + 1;
+  }
+  return offset;
 }
 
 /** Both lists as one, from `startOffset` on (-1: all), neighbours of the same state as one. */
