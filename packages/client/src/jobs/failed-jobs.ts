@@ -176,7 +176,8 @@ export class FailedJobs {
         if (view.offset !== origin.offset) continue;
         // In a topic that was recreated, another job is at that offset.
         if (value !== null && view.value?.equals(value) !== true) break;
-        return { ...copy, key: view.key, value: view.value, headers: view.headers };
+        const { timestamp: addedMs, headers } = view;
+        return { ...origin, timestamp: addedMs, key: view.key, value: view.value, headers };
       }
     } catch (error) {
       const gone = [

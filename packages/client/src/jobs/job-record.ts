@@ -19,6 +19,8 @@ export interface StoredJob {
   readonly headers: readonly RecordHeader[];
 }
 
+type Place = Pick<StoredJob, 'partition' | 'offset' | 'timestamp'>;
+
 export interface Header {
   readonly key: string;
   readonly value: Content | null;
@@ -106,17 +108,17 @@ export function idOf(job: StoredJob): string {
   const key = job.key?.toString();
   if (key?.startsWith(ID_KEY)) return key.slice(ID_KEY.length);
   if (key?.startsWith(SCHEDULE_KEY)) return `${key.slice(SCHEDULE_KEY.length)}@${dueMsOf(job)}`;
-  return placeId(job.partition, job.offset);
+  return referenceOf(job);
 }
 
 /** The id of a job that was just written. */
-export function idOfAdded({ key }: ProducerRecord, partition: number, offset: number): string {
-  return typeof key === 'string' ? key.slice(ID_KEY.length) : placeId(partition, offset);
+export function idOfAdded({ key }: ProducerRecord, stored: Place): string {
+  return typeof key === 'string' ? key.slice(ID_KEY.length) : referenceOf(stored);
 }
 
-/** Names one record. The timestamp tells apart the records of a topic that was recreated. */
-export function referenceOf({ partition, offset, timestamp }: StoredJob): string {
-  return `${placeId(partition, offset)}-${Math.abs(timestamp).toString(36)}`;
+/** Names one record. It has the timestamp, since offsets are used again after a restore, a failover or a deletion. */
+export function referenceOf({ partition, offset, timestamp }: Place): string {
+  return `${partition}-${offset}-${Math.abs(timestamp).toString(36)}`;
 }
 
 export function attemptOf(job: StoredJob): number {
@@ -149,10 +151,6 @@ export function textIn(headers: readonly RecordHeader[], name: string): string |
 export function numberIn(headers: readonly RecordHeader[], name: string): number | undefined {
   const text = textIn(headers, name);
   return text !== undefined && /^\d{1,15}$/.test(text) ? Number(text) : undefined;
-}
-
-function placeId(partition: number, offset: number): string {
-  return `${partition}-${offset}`;
 }
 
 function textOf(bytes: Uint8Array | null): string {

@@ -50,6 +50,8 @@ export interface ScheduleOptions<Input>
 
 export interface JobFailure {
   readonly id: string;
+  /** The job's data as it is stored, which is JSON unless the job is invalid. */
+  readonly text: string;
   readonly attempt: number;
   readonly error: Error;
   /** The delay before the next attempt; undefined if the job is now among the failed ones. */
@@ -106,7 +108,7 @@ export const delay: shapes.Shape = {
   fits: (value) => typeof value === 'number' && value >= 0 && value <= DELAY_MS_MAX,
 };
 const time: shapes.Shape = {
-  what: 'a Date or milliseconds (not seconds) since 1970',
+  what: 'a valid Date, or milliseconds (not seconds) since 1970',
   fits: (value) => {
     const ms = value instanceof Date ? value.getTime() : value;
     return typeof ms === 'number' && Number.isFinite(ms) && ms >= TIME_MS_MIN;

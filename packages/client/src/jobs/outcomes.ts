@@ -12,7 +12,7 @@ import { type FailureReason, failedRecord } from './failed-job.ts';
 import { mayRelease } from './interruptions.ts';
 import { attemptOf, copyRecord, idOf, jobHeaders, numberIn, retryRecord } from './job-record.ts';
 import type { QueueNames } from './names.ts';
-import { BACKOFF_MS, delay, type JobFailure, type WorkSettings } from './options.ts';
+import { BACKOFF_MS, delay, type WorkSettings } from './options.ts';
 
 /** None of its methods rejects. */
 export class Outcomes {
@@ -38,7 +38,7 @@ export class Outcomes {
     const retryInMs = this.#backoffMs(attempt, error);
     const result = await this.#write(record, retryRecord(this.#names, record, retryInMs));
     if (result === 'refused') return this.fail(record, 'error', error);
-    if (result === 'written') this.#tell({ id: idOf(record), attempt, error, retryInMs });
+    if (result === 'written') this.#tell(record, error, retryInMs);
   }
 
   async fail(record: ShareRecord, reason: FailureReason, error: Error): Promise<void> {
@@ -46,7 +46,7 @@ export class Outcomes {
     if (result === 'unknown') return;
     // The broker then writes a dead letter to the same topic.
     if (result === 'refused' && !record.isAcknowledged) record.reject();
-    this.#tell({ id: idOf(record), attempt: attemptOf(record), error, retryInMs: undefined });
+    this.#tell(record, error, undefined);
   }
 
   /** Leaves the job to any worker, without using an attempt or making it look interrupted. */
@@ -95,21 +95,22 @@ export class Outcomes {
     }
   }
 
-  #tell(failure: JobFailure): void {
+  #tell(record: ShareRecord, error: Error, retryInMs: number | undefined): void {
+    const [id, attempt] = [idOf(record), attemptOf(record)];
     const { onFailure } = this.#settings;
     const { topic } = this.#names;
     if (onFailure === undefined) {
-      const { id, attempt, error, retryInMs } = failure;
       const message =
         retryInMs === undefined
           ? 'a job has failed, and is kept among the failed jobs'
           : 'an attempt of a job has failed, and the job will be retried';
       return this.#warnings.warn(message, { topic, id, attempt, retryInMs, error: error.message });
     }
-    new Promise((resolve) => resolve(onFailure(failure))).catch((error: unknown) =>
+    const failure = { id, text: record.value?.toString() ?? '', attempt, error, retryInMs };
+    new Promise((resolve) => resolve(onFailure(failure))).catch((mistake: unknown) =>
       this.#warnings.warn('the function onFailure failed', {
         topic,
-        error: errorOf(error).message,
+        error: errorOf(mistake).message,
       }),
     );
   }

@@ -72,7 +72,7 @@ scene('jobs from before the first worker run, within its concurrency', async (it
 
 scene('failed jobs keep error and headers, and are retried and removed', async (it) => {
   const { client, queue, until, failed } = it;
-  await queue.add(1, { headers: { tenant: 'a' } });
+  const id = await queue.add(1, { headers: { tenant: 'a' } });
   await client.producer().send({ topic: queue.names.topic, value: '{no' });
   await queue.add(3);
   const done: string[] = [];
@@ -84,7 +84,7 @@ scene('failed jobs keep error and headers, and are retried and removed', async (
   await until(async () => (await queue.failed.count()) === 3);
   const [first, second, third] = (await failed()).toSorted((a, b) => a.id.localeCompare(b.id));
   assert.partialDeepStrictEqual(first, {
-    id: '0-0',
+    id,
     text: '1',
     headers: { tenant: 'a' },
     reason: 'error',
@@ -96,7 +96,7 @@ scene('failed jobs keep error and headers, and are retried and removed', async (
   assert.equal(await queue.failed.remove([third!.reference]), 1);
   assert.equal(await queue.failed.retry([first!.reference]), 1);
   await until(() => done.length === 1);
-  assert.deepEqual(done, ['0-0 1 a']);
+  assert.deepEqual(done, [`${id} 1 a`]);
   assert.deepEqual(await failed(), [second]);
   assert.equal(await queue.failed.remove('all'), 1);
   assert.deepEqual(await failed(), []);
@@ -120,7 +120,7 @@ scene('a long job keeps its lock, and a hung one loses its slot', async (it) => 
 
 scene('restarts of workers use no attempts, and lose no jobs', async (it) => {
   const { queue, until, failed } = it;
-  await queue.addAll(jobsOf(3));
+  const ids = await Promise.all(numbers(3).map((data) => queue.add(data)));
   for (let restart = 0; restart < 12; restart++) {
     const signals: AbortSignal[] = [];
     const worker = await queue.work(({ signal }) => new Promise(() => signals.push(signal)), {
@@ -134,7 +134,7 @@ scene('restarts of workers use no attempts, and lose no jobs', async (it) => {
   const done: string[] = [];
   await queue.work(({ id, attempt }) => done.push(`${id} ${attempt}`));
   await until(() => done.length === 3);
-  assert.deepEqual([done.sort(), await failed()], [['0-0 1', '0-1 1', '0-2 1'], []]);
+  assert.deepEqual([done.sort(), await failed()], [ids.map((id) => `${id} 1`), []]);
 });
 
 scene('jobs that kill their worker fail, and the others complete', async (it) => {
@@ -210,7 +210,7 @@ scene('jobs that were fetched ahead do not wait behind a slow one', async (it) =
 
 scene("the broker's dead letters are failed jobs, with their headers", async (it) => {
   const { client, queue, until, failed } = it;
-  await queue.add(7, { headers: { tenant: 'a' } });
+  const id = await queue.add(7, { headers: { tenant: 'a' } });
   const { group: groupId, topic: topics } = queue.names;
   const consumer = client.shareConsumer({ groupId, topics });
   for await (const record of consumer) {
@@ -219,7 +219,7 @@ scene("the broker's dead letters are failed jobs, with their headers", async (it
   }
   await consumer.close();
   await until(async () => (await queue.failed.count()) === 1);
-  const expected = { id: '0-0', text: '7', reason: 'dropped', headers: { tenant: 'a' } };
+  const expected = { id, text: '7', reason: 'dropped', headers: { tenant: 'a' } };
   assert.partialDeepStrictEqual(await failed(), [expected]);
 });
 
@@ -308,6 +308,46 @@ scene('a schedule fires once a time, and setting it again keeps retries', async 
       [`s@${dueMs + 60_000}`, 1, 's'],
     ],
   );
+});
+
+scene('calls take effect in the order in which they were made, awaited or not', async (it) => {
+  const { client, world, sleep } = it;
+  const { random } = world;
+  // A schema that takes its time lets a later call be ready first.
+  const schema = z.number().refine((data) => data % 2 === 0 || sleep(data % 7).then(() => true));
+  const queue = new Queue(client, 'q', { schema });
+  const expected = new Map<string, number>();
+  const calls: Promise<unknown>[] = [];
+  for (const data of numbers(300)) {
+    const id = `${random.integer(20)}`;
+    const job = { id, delayMs: 60_000 };
+    const kind = random.integer(5);
+    if (kind === 0) calls.push(queue.add(data, job));
+    if (kind === 1) calls.push(queue.addAll([{ ...job, data }]));
+    if (kind <= 1) expected.set(id, expected.get(id) ?? data);
+    if (kind === 2) calls.push(queue.cancel(id));
+    if (kind === 2) expected.delete(id);
+    if (kind === 3) calls.push(queue.schedule(id, { cron: '*/2 * * * *', data }));
+    if (kind === 3) expected.set(`schedule ${id}`, data);
+    if (kind === 4) calls.push(queue.unschedule(id));
+    if (kind === 4) expected.delete(`schedule ${id}`);
+    if (random.integer(30) === 0) await Promise.all(calls);
+  }
+  await Promise.all([queue.close(), ...calls]);
+  const seen = new Map<string, number>();
+  const endMs = world.clock.nowMs();
+  await it.queue.work(({ id, schedule, data, dueMs }) => {
+    if (dueMs > endMs) seen.set(schedule === undefined ? id : `schedule ${schedule}`, data);
+  });
+  await sleep(130_000);
+  assert.deepEqual(seen, expected);
+});
+
+scene('a queue that is created again gives other ids', async ({ client, queue, sleep }) => {
+  const first = await queue.add(1);
+  await client.admin().deleteTopics([queue.names.topic]);
+  await sleep(1000);
+  assert.notEqual(await new Queue(client, 'q').add(1), first);
 });
 
 scene('a job in a transaction runs only if that commits', async ({ client, queue, until }) => {

@@ -17,6 +17,7 @@ import {
   type AddOptions,
   checkOptions,
   identifier,
+  type JobOptions,
   type NewJob,
   type QueueOptions,
   type ScheduleOptions,
@@ -26,6 +27,7 @@ import {
   workSettings,
 } from './options.ts';
 import { setUpQueue } from './setup.ts';
+import { Turns } from './turns.ts';
 import { Worker } from './worker.ts';
 
 /** A worker that takes one job gets the job's whole batch. */
@@ -49,6 +51,7 @@ export class Queue<Data = unknown, Input = Data> {
   readonly #client: Client;
   readonly #options: QueueOptions<Data, Input>;
   readonly #workers = new Set<Worker>();
+  readonly #turns = new Turns();
   #settingUp: Promise<void> | undefined;
   #isSetUp = false;
   #producer: Producer | undefined;
@@ -67,14 +70,12 @@ export class Queue<Data = unknown, Input = Data> {
   /** Resolves with the job's id once the brokers have stored the job. */
   async add(data: Input, options: AddOptions = noOptions): Promise<string> {
     if (options !== noOptions) checkOptions('add', options);
-    const encoded = this.#encode(data);
-    const value = encoded instanceof Promise ? await encoded : encoded;
-    const record = newJobRecord(this.names, value, options, this.#client.world.random);
     const { signal } = options;
-    if (!this.#isSetUp) await this.#setUp(signal);
-    const producer = this.#producerFor(options);
-    const { partition, offset } = await producer.send(record, signal && { signal });
-    return idOfAdded(record, partition, offset);
+    const made = this.#recordOf(data, options);
+    const stored = await this.#send(made, options, (producer, record) =>
+      producer.send(record, signal && { signal }),
+    );
+    return idOfAdded(made instanceof Promise ? await made : made, stored);
   }
 
   /**
@@ -84,17 +85,10 @@ export class Queue<Data = unknown, Input = Data> {
   async addAll(jobs: Iterable<NewJob<Input>>, options: SendOptions = {}): Promise<void> {
     shapes.check(jobs, shapes.iterable, 'jobs');
     checkOptions('addAll', options);
-    const { random } = this.#client.world;
-    const records: ProducerRecord[] = [];
-    for (const job of jobs) {
-      checkOptions('a job', job);
-      const encoded = this.#encode(job.data);
-      const value = encoded instanceof Promise ? await encoded : encoded;
-      records.push(newJobRecord(this.names, value, job, random));
-    }
     const { signal } = options;
-    if (!this.#isSetUp) await this.#setUp(signal);
-    await this.#producerFor(options).sendAll(records, { signal });
+    await this.#send(this.#recordsOf(jobs), options, (producer, records) =>
+      producer.sendAll(records, { signal }),
+    );
   }
 
   /** Cancels a job that waits for its time or for a retry. One that is due already still runs. */
@@ -102,8 +96,9 @@ export class Queue<Data = unknown, Input = Data> {
     shapes.check(id, shapes.text, 'the id of a job');
     checkOptions('cancel', options);
     const { signal } = options;
-    await this.#setUp(signal);
-    await this.#producerFor(options).send(cancelRecord(this.names, 'job', id), { signal });
+    await this.#send(cancelRecord(this.names, 'job', id), options, (producer, record) =>
+      producer.send(record, { signal }),
+    );
   }
 
   /** Adds a job at each time of a cron expression. It replaces the schedule of the same name. */
@@ -111,20 +106,17 @@ export class Queue<Data = unknown, Input = Data> {
     shapes.check(name, identifier, 'the name of a schedule');
     checkOptions('a schedule', options);
     shapes.check(options.cron, shapes.text, 'the option cron of a schedule');
-    const record = scheduleRecord(this.names, name, await this.#encode(options.data), options);
-    const { signal } = options;
-    await this.#setUp(signal);
-    // The broker refuses an invalid expression with its whole batch, so no job may be in that.
-    await using producer = this.#client.producer({ createTopics: false });
-    await producer.send(record, { signal });
+    const made = Promise.resolve(this.#encode(options.data)).then((value) =>
+      scheduleRecord(this.names, name, value, options),
+    );
+    await this.#sendAlone(made, options);
   }
 
   /** Ends a schedule. Jobs that it has added stay. */
   async unschedule(name: string, options: WaitOptions = {}): Promise<void> {
     shapes.check(name, identifier, 'the name of a schedule');
     shapes.check(options, shapes.waitOptions, 'options');
-    await this.#setUp(options.signal);
-    await this.#producerFor({}).send(cancelRecord(this.names, 'schedule', name), options);
+    await this.#sendAlone(cancelRecord(this.names, 'schedule', name), options);
   }
 
   /** Starts a worker, which runs until it is stopped, or the queue or the client is closed. */
@@ -167,12 +159,56 @@ export class Queue<Data = unknown, Input = Data> {
     // Handlers may add jobs until they end.
     do await Promise.all([...this.#workers].map((worker) => worker.stop(options)));
     while (this.#workers.size > 0);
+    await orAborted(this.#turns.ended, options.signal).catch(() => undefined);
     this.#isClosed = true;
     await this.#producer?.close({ signal: options.signal });
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
+  }
+
+  /** The turn of a call ends when its producer has the records, since the producer keeps their order. */
+  #send<Made, Result>(
+    made: Made | Promise<Made>,
+    options: SendOptions,
+    send: (producer: Producer, made: Made) => Promise<Result>,
+  ): Promise<Result> {
+    if (this.#isSetUp && this.#turns.isFree && !(made instanceof Promise))
+      return send(this.#producerFor(options), made);
+    const turn = this.#turns.take(this.#afterSetUp(made, options), (value) => ({
+      sending: send(this.#producerFor(options), value),
+    }));
+    return orAborted(
+      turn.then(({ sending }) => sending),
+      options.signal,
+    );
+  }
+
+  /** The broker refuses an invalid schedule with its whole batch, so no job may be in that. */
+  #sendAlone(made: ProducerRecord | Promise<ProducerRecord>, { signal }: WaitOptions) {
+    const turn = this.#turns.take(this.#afterSetUp(made, { signal }), async (record) => {
+      await using producer = this.#client.producer({ createTopics: false });
+      await producer.send(record, { signal });
+    });
+    return orAborted(turn, signal);
+  }
+
+  #recordOf(data: Input, options: JobOptions): ProducerRecord | Promise<ProducerRecord> {
+    const { random } = this.#client.world;
+    const encoded = this.#encode(data);
+    if (!(encoded instanceof Promise)) return newJobRecord(this.names, encoded, options, random);
+    return encoded.then((value) => newJobRecord(this.names, value, options, random));
+  }
+
+  async #recordsOf(jobs: Iterable<NewJob<Input>>): Promise<ProducerRecord[]> {
+    const records: ProducerRecord[] = [];
+    for (const job of jobs) {
+      checkOptions('a job', job);
+      const made = this.#recordOf(job.data, job);
+      records.push(made instanceof Promise ? await made : made);
+    }
+    return records;
   }
 
   /** The schema sees what a worker will see: a date, for example, has become a string. */
@@ -198,9 +234,11 @@ export class Queue<Data = unknown, Input = Data> {
     );
   }
 
-  async #setUp(signal: WaitOptions['signal']): Promise<void> {
+  /** Invalid data creates no topics. */
+  async #afterSetUp<Made>(made: Made | Promise<Made>, { signal }: WaitOptions): Promise<Made> {
+    const value = await made;
     this.#checkOpen();
-    if (this.#isSetUp) return;
+    if (this.#isSetUp) return value;
     this.#settingUp ??= setUpQueue(this.#client, this.names, this.#options, 'adding')
       .then(() => {
         this.#isSetUp = true;
@@ -209,6 +247,7 @@ export class Queue<Data = unknown, Input = Data> {
         this.#settingUp = undefined;
       });
     await orAborted(this.#settingUp, signal);
+    return value;
   }
 
   #producerFor({ producer }: SendOptions): Producer {

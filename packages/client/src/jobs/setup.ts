@@ -48,7 +48,7 @@ export async function setUpQueue(
     const isDenied = error.error.endsWith('_AUTHORIZATION_FAILED');
     if (isDenied && purpose === 'adding' && known !== undefined) return known;
     const advice = isDenied
-      ? `Setting it up needs Create, DescribeConfigs and AlterConfigs on the topics ${names.topic} and ${names.failedTopic}, and the last two on the group ${names.group}.`
+      ? `Setting it up needs Create, DescribeConfigs and AlterConfigs on the topics ${names.topic} and ${names.failedTopic}, and the last two on the group ${names.group}. An administrator can set it up with queue.addAll([]).`
       : error.advice;
     const message = `the queue in ${names.topic} cannot be set up: ${error.message}`;
     throw new ClientError(message, { advice, cause: error });
