@@ -335,7 +335,8 @@ export const layers: Readonly<Record<string, Layer>> = {
     class: 'deterministic',
   },
   'packages/broker/src/delays': {
-    purpose: 'Delayed delivery: forwards the records of the staging partitions that this broker leads.',
+    purpose:
+      'Delayed delivery: forwards the records of the staging partitions that this broker leads.',
     imports: [
       ...broker('config', 'replicas', 'report', 'shares'),
       ...packages('client', 'log', 'wire', 'world'),

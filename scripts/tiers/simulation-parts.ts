@@ -19,6 +19,7 @@ const proofFlags: Readonly<Record<string, readonly string[]>> = {
   tiered: inClusters('tiered-operations'),
   backup: inClusters('backup-restore'),
   links: inClusters('cluster-links'),
+  jobs: inClusters('jobs'),
   sites: [...inClusters('site-pairs'), '--fault-ms', '10000'],
   'sized-disks': ['--workload', 'sized-disks'],
   'sick-node': ['--workload', 'sick-node'],

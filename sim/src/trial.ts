@@ -108,6 +108,7 @@ export class Trial {
       controllerCount,
       settings: { ...(nodeCount === 1 ? ALONE : SMALL), ...workload.settings },
       probes: this.probes,
+      startMs: workload.startMs?.(random),
     });
     this.plan =
       plan ??

@@ -8,7 +8,7 @@
 import type { Address, World } from '@odradek/world';
 import { AssertionError } from '@odradek/world/assert';
 import type { Unsynced } from '../disk/operations.ts';
-import type { Skew } from '../engine/clock.ts';
+import { EPOCH_MS, type Skew } from '../engine/clock.ts';
 import type { SimulatedRandom } from '../engine/random.ts';
 import type { ReportedLine } from '../engine/report.ts';
 import type { SimulatedMachine, SimulatedWorld } from '../machine/machine.ts';
@@ -32,6 +32,8 @@ interface ClusterOptions {
   /** The beginning of its machines' names, for a second cluster. */
   readonly site?: string;
   readonly clusterId?: string | undefined;
+  /** The time of day at the start, on all machines. Without it, each clock is a little wrong. */
+  readonly startMs?: number | undefined;
 }
 
 /** Log messages about unexpected errors in a request. */
@@ -77,6 +79,7 @@ export class Cluster {
   /** Nodes that the operator keeps stopped for now. Nothing starts them. */
   readonly held: Set<SimulatedNode> = new Set();
   readonly #site: string;
+  readonly #startMs: number | undefined;
   readonly #probes: Probes;
   readonly #random: SimulatedRandom;
   readonly #clients = new Set<SimulatedMachine>();
@@ -86,6 +89,7 @@ export class Cluster {
   constructor(simulation: Simulation, options: ClusterOptions) {
     this.simulation = simulation;
     this.#site = options.site ?? '';
+    this.#startMs = options.startMs;
     this.#random = simulation.random.fork(`${this.#site}cluster`);
     this.store = new SimulatedStore(simulation.random.fork('store'));
     this.#probes = options.probes;
@@ -230,6 +234,7 @@ export class Cluster {
 
   /** Every clock has its own inaccuracy. */
   #skew(): Skew {
+    if (this.#startMs !== undefined) return { offsetMs: this.#startMs - EPOCH_MS, drift: 0 };
     return {
       offsetMs: Math.round(this.#random.between(-SKEW_MS_MAX, SKEW_MS_MAX)),
       drift: this.#random.between(-DRIFT_MAX, DRIFT_MAX),

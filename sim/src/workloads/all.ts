@@ -7,6 +7,7 @@ import { consumerGroups, consumerGroupsSynced } from './consumer-groups.ts';
 import { groupChurn, groupChurnSynced } from './group-churn.ts';
 import { icebergTables } from './iceberg/iceberg-tables.ts';
 import { idempotence } from './idempotence.ts';
+import { jobs } from './jobs/jobs.ts';
 import { clusterLinks } from './links/cluster-links.ts';
 import { metadataChanges } from './metadata-changes.ts';
 import { lingeringProduce, plainProduce } from './plain-produce.ts';
@@ -55,4 +56,5 @@ export const furtherWorkloads: readonly Workload[] = [
   sqlViews,
   sqlViewsSick,
   icebergTables,
+  jobs,
 ];

@@ -38,6 +38,8 @@ export interface Workload {
    * replaced may still answer them, so no faults cut single links.
    */
   readonly hasSessions?: boolean;
+  /** The time of day at the start. With it, the clocks of all machines agree exactly. */
+  startMs?(random: SimulatedRandom): number;
   /** Starts a run. */
   begin(context: WorkloadContext): RunningWorkload;
 }

@@ -16,6 +16,7 @@ import { SITE_CLIENT_ID } from '@odradek/wire/sites';
 import { Violation } from '../../checkers/violation.ts';
 import type { Cluster } from '../../cluster/cluster.ts';
 import { PROCESS_FAULTS } from '../../faults/faults.ts';
+import { REMINDERS, Reminders } from '../jobs/reminders.ts';
 import { OtherSite } from '../links/other-site.ts';
 import type { RunningWorkload, Workload, WorkloadContext } from '../workload.ts';
 import { Applications, COUNTS, EVENTS, STATE, STEPS } from './applications.ts';
@@ -25,6 +26,8 @@ import { Services } from './services.ts';
 import { NUMBERED, NumberingApplication } from './streams.ts';
 
 const STEP_MS_MAX = 150_000;
+const REMINDER_COUNT = 12;
+const REMINDER_MS_MAX = 60_000;
 const settings = {
   'producer.id.from.clock': 'false',
   'offsets.topic.num.partitions': '2',
@@ -51,6 +54,7 @@ class SitePairs implements RunningWorkload {
   readonly #clients: ReadonlyMap<Cluster, Client>;
   readonly #windows: Window[] = [];
   readonly #archive = new Archive();
+  readonly #reminders = new Reminders(() => this.#context.witness.world.clock.nowMs());
   #applications: Applications | undefined;
 
   constructor(context: WorkloadContext) {
@@ -77,9 +81,23 @@ class SitePairs implements RunningWorkload {
       configs: { 'internal.segment.bytes': '2000', ...(name === STATE && compacted) },
     }));
     await this.#step('creating topics', east, ({ admin }) =>
-      admin.createTopics([...topics, { name: NUMBERED, partitions: 2 }, { name: ARCHIVE }]),
+      admin.createTopics([
+        ...topics,
+        { name: NUMBERED, partitions: 2 },
+        { name: ARCHIVE },
+        { name: REMINDERS },
+      ]),
     );
     await this.#step('filling the archive', east, (_, client) => this.#archive.fill(client));
+    await this.#step('delaying records', east, async (_, client) => {
+      await using producer = client.producer();
+      for (let count = 0; count < REMINDER_COUNT; count++)
+        await this.#reminders.send(
+          producer,
+          this.#context.random.integer(REMINDER_MS_MAX),
+          'plainly',
+        );
+    });
     const [toActive, toStandby] = [this.#settingsFor(east), this.#settingsFor(this.#west)];
     await this.#step('pairing', this.#west, (context) =>
       pairSites(context, { toActive, toStandby }),
@@ -108,6 +126,10 @@ class SitePairs implements RunningWorkload {
     } else await this.#rejoin(east);
     this.#east.endFaults();
     await applications.stopSending();
+    const untilMs = this.#context.witness.world.clock.nowMs();
+    await this.#step('delivering delayed records', west, (_, client) =>
+      this.#reminders.check(client, untilMs),
+    );
     await this.#step('catching up', west, async (context, client) => {
       applications.throwIfFailed();
       streams.throwIfFailed();
