@@ -50,10 +50,11 @@ const ofIncidents = new Set([
   // The tests of the command `iceberg` scrape these.
   'odradek_iceberg_table_retention_near',
   'odradek_iceberg_table_stalled',
-  // The tests of cluster links scrape these.
-  'odradek_link_failed_partitions',
+  // The tests of delayed delivery scrape these.
   'odradek_delayed_behind_seconds',
   'odradek_delayed_refused_records_total',
+  // The tests of cluster links scrape these.
+  'odradek_link_failed_partitions',
   'odradek_link_lag_seconds',
   'odradek_link_left_behind_records',
   'odradek_link_missed_offsets',

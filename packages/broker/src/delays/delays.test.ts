@@ -6,7 +6,9 @@ import { eventually } from '@odradek/world/testing';
 import { startBroker } from '../main.ts';
 
 const HOUR_MS = 3_600_000;
-const broker = await startBroker({ settings: { 'auto.create.topics.enable': 'false' } });
+const broker = await startBroker({
+  settings: { 'auto.create.topics.enable': 'false', 'metrics.http.listener': 'http://127.0.0.1:0' },
+});
 const client = new Client({ bootstrapServers: broker.bootstrapServers, logLevel: 'error' });
 const [admin, producer] = [client.admin(), client.producer({ createTopics: false })];
 after(async () => {
@@ -18,7 +20,11 @@ async function topicWith(name: string, configs: Record<string, string> = {}) {
   await admin.createTopics([
     { name, partitions: 2, configs: { 'retention.ms': '-1', ...configs } },
   ]);
-  const consumer = client.consumer({ topics: name, from: 'earliest', isolation: 'read_committed' });
+  const consumer = client.consumer({
+    topics: name,
+    autoOffsetReset: 'earliest',
+    isolation: 'read_committed',
+  });
   const arrived: { value: string; partition: number; headers: string[] }[] = [];
   void (async () => {
     for await (const { value, partition, headers } of consumer)
@@ -93,6 +99,12 @@ test('a record that its topic refuses later goes on waiting, and holds up no oth
   await limit('1000');
   broker.advanceTime(HOUR_MS);
   await until('small');
+  await eventually(async () => {
+    broker.advanceTime(1000);
+    const metrics = await (await fetch(broker.metricsUrl ?? '')).text();
+    assert.match(metrics, /^odradek_delayed_refused_records_total\{topic="notes"\} [1-9]/m);
+    assert.match(metrics, /^odradek_delayed_behind_seconds\{topic="notes"\} 0/m);
+  });
   await limit('10000');
   await eventually(async () => {
     broker.advanceTime(60_000);

@@ -170,7 +170,7 @@ class History {
     const log = this.#log;
     if (this.#timeline === undefined) {
       if (log.stableOffset < log.records.length) return;
-      this.#timeline = new Timeline(log, limits, assert.fail);
+      this.#timeline = new Timeline(log, limits, (_, reason) => assert.fail(reason));
       Array.from(this.#timeline.restore(log.startOffset, log.records.length));
     }
     const timeline = this.#timeline;

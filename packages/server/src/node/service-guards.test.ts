@@ -183,3 +183,26 @@ test('a node keeps the idempotency keys of a user who may only write one topic',
     assert.match(await response.text(), /"offset":0,/);
   }
 });
+
+test('delaying a record takes the permission to write its topic, and no other', async () => {
+  using folder = mkdtempDisposableSync(join(tmpdir(), 'odradek-guards-'));
+  await using node = await start(folder.path, {});
+  await using client = clientOf(node, 'admin');
+  await client.admin().createTopics([{ name: 'orders' }, { name: 'wages' }]);
+  await client
+    .admin()
+    .createAcls([
+      allow('app', 'write', 'topic', 'orders'),
+      allow('app', 'write', 'topic', '__delayed.wages'),
+    ]);
+  await using app = clientOf(node, 'app');
+  const delay = (topic: string) =>
+    app
+      .producer()
+      .send({ topic: `__delayed.${topic}`, value: 'x', headers: { 'deliver-after': '1' } });
+  await assert.rejects(delay('wages'), /TOPIC_AUTHORIZATION_FAILED/);
+  await delay('orders');
+  const consumer = client.consumer({ topics: 'orders', autoOffsetReset: 'earliest' });
+  const { value: record } = await consumer.records().next();
+  assert.equal(String(record?.value), 'x');
+});
