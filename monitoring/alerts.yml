@@ -415,6 +415,24 @@ groups:
           summary: "No standby site has a recent recovery point"
           description: "A failover would lose more than a minute, or would break something, or there is no standby site."
           runbook: "`odradek site drill` tells what would be lost or break. After a failover, `odradek site rejoin` makes the site that was lost the standby, and `odradek site pair` makes a new cluster the standby."
+      - alert: KafkaDelayedRecordsLate
+        expr: "max by (job, topic) (odradek_delayed_behind_seconds) > 60"
+        for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: "The delayed records of {{ $labels.topic }} are not delivered in time"
+          description: "Delayed records, jobs or schedules of a topic have been held up for over a minute. They are not lost."
+          runbook: "The log of the broker has the reason, such as a topic without a leader, after `delayed records cannot be delivered now`. Without such a line, a transaction that has written to the topic `__delayed.TOPIC` is still open. `kafka-transactions.sh find-hanging` names it."
+      - alert: KafkaDelayedRecordsRefused
+        expr: "sum by (job, topic) (increase(odradek_delayed_refused_records_total[5m])) > 0"
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: "The topic {{ $labels.topic }} refuses a delayed record"
+          description: "A topic refuses a delayed record that is due, for its size or its schema. The record is tried again each minute."
+          runbook: "The log of the broker has the reason, after `a topic refuses a delayed record`. Change the setting of the topic, or cancel the record by its key."
       - alert: KafkaGroupBehind
         expr: "(max by (job, consumergroup, topic) (kafka_consumergroup_group_lag_seconds > 600 and ignoring (group) changes(kafka_consumergroup_current_offset[5m]) > 0) unless on (consumergroup, topic) label_replace(odradek_iceberg_table_stalled, \"consumergroup\", \"connect-$1\", \"connector\", \"(.+)\")) unless on (job, consumergroup) kafka_consumergroup_members{consumergroup=~\"_sql-view-.+\"}"
         for: 10m
