@@ -421,3 +421,30 @@ test('the permissions of the manual are enough to mark a backup, and fewer still
   assert.equal(status, 0, error);
   assert.match(error, /the backup is complete, but .* needs Read on the group/);
 });
+
+test('delayed records go on waiting after a restore, and delivered ones do not come again', async (t) => {
+  const [url, site, restored] = [newFolder(), await Site.start(t), await Site.start(t)];
+  await site.admin.createTopics([{ name: 't' }]);
+  const send = ({ client }: Site, key: string, headers: Record<string, string>) =>
+    client.producer().send({ topic: '__delayed.t', key, value: 'x', headers });
+  const arrives = (each: Site, keys: string) =>
+    eventually(async () =>
+      assert.equal((await each.summary('t')).replaceAll(/\d+:|=x/g, ''), keys),
+    );
+  await send(site, 'once', { 'deliver-id': '1' });
+  await arrives(site, 'once');
+  await site.admin.alterConfigs([
+    {
+      type: 'topic',
+      name: '__delayed.t',
+      changes: [{ name: 'delayed.delivery.enable', operation: 'set', value: 'false' }],
+    },
+  ]);
+  await send(site, 'waiting', { 'deliver-after': '50' });
+  await site.run(`backup ${url}`);
+  await restored.run(`restore ${url}`);
+  await restored.run('configs alter topic __delayed.t --delete delayed.delivery.enable');
+  await send(restored, 'twice', { 'deliver-id': '1' });
+  await send(restored, 'last', { 'deliver-after': '100' });
+  await arrives(restored, 'once waiting last');
+});
