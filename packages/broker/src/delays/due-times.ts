@@ -3,7 +3,7 @@ import { assert } from '@odradek/world/assert';
 import { isAfter, type Position } from './staged.ts';
 
 /** Consecutive offsets. */
-export interface Page {
+interface Page {
   readonly firstOffset: number;
   /** Infinity for an offset at which nothing waits. */
   readonly dues: Float64Array;

@@ -23,7 +23,7 @@ import {
   Timeline,
 } from './timeline.ts';
 
-export interface ForwarderParts {
+interface ForwarderParts {
   readonly world: World;
   readonly client: () => Client;
   readonly target: string;

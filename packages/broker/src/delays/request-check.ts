@@ -4,7 +4,7 @@ import { errorCode } from '@odradek/wire/errors';
 import { BATCH_HEADER_SIZE, laidOut, layOutRecord, RecordView } from '@odradek/wire/records';
 import { InvalidRequest, stagedOf, writerEpochOf } from './staged.ts';
 
-export interface RequestRules {
+interface RequestRules {
   readonly nowMs: number;
   readonly target: string;
   readonly bytesMax: number;

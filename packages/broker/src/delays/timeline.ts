@@ -28,7 +28,7 @@ import {
 export type Delivery = Omit<Entry, 'offset'>;
 
 /** A record for the end of the staging partition. */
-export type Copy = Pick<Entry, 'waiting' | 'content'>;
+type Copy = Pick<Entry, 'waiting' | 'content'>;
 
 /** To be written in one transaction, with the checkpoint. The timeline is of no use if that fails. */
 export interface Step {

@@ -12,7 +12,7 @@ import { Text } from '../text.ts';
 import type { Operand } from './rewriting.ts';
 import { call, hasNode, jsonOf, type Node, selection, sqlOf, textConstant } from './tree.ts';
 
-export interface Probe {
+interface Probe {
   readonly text: Text;
   /** By the byte at which its wrapper begins. */
   readonly places: ReadonlyMap<number, Operand>;
