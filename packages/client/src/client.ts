@@ -59,7 +59,7 @@ export class Client {
     const producer = new BytesProducer(this.#cluster, options);
     const { key = buffer, value = buffer } = options;
     const isTyped = options.key !== undefined || options.value !== undefined;
-    return isTyped ? new TypedProducer(this.#world, producer, { key, value }) : producer;
+    return isTyped ? new TypedProducer(producer, { key, value }) : producer;
   }
 
   /** Reads records. With serdes for `key` and `value`, records have deserialized keys and values. */

@@ -22,3 +22,8 @@ export function stagingTopicOf(topic: string): string {
 export function targetTopicOf(topic: string): string | undefined {
   return topic.startsWith(PREFIX) ? topic.slice(PREFIX.length) : undefined;
 }
+
+/** The topic whose ACLs, schemas and masks apply. A delayed record has those of its target while it waits. */
+export function ruleTopicOf(topic: string): string {
+  return targetTopicOf(topic) ?? topic;
+}

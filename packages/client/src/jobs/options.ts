@@ -108,7 +108,7 @@ export const delay: shapes.Shape = {
   fits: (value) => typeof value === 'number' && value >= 0 && value <= DELAY_MS_MAX,
 };
 const time: shapes.Shape = {
-  what: 'a valid Date, or milliseconds (not seconds) since 1970',
+  what: 'a time after 1999, as a valid Date or in milliseconds (not seconds)',
   fits: (value) => {
     const ms = value instanceof Date ? value.getTime() : value;
     return typeof ms === 'number' && Number.isFinite(ms) && ms >= TIME_MS_MIN;

@@ -178,6 +178,8 @@ scene('a job whose lock is lost is aborted, and runs again', async (it) => {
   });
   await until(() => events.length === 1);
   await restart(1000);
+  await it.sleep(2000);
+  assert.equal(events[1], 'lock-lost');
   await until(() => events.length === 3);
   assert.deepEqual(events, ['attempt 1', 'lock-lost', 'attempt 1']);
 });
@@ -350,18 +352,47 @@ scene('a queue that is created again gives other ids', async ({ client, queue, s
   assert.notEqual(await new Queue(client, 'q').add(1), first);
 });
 
-scene('a job in a transaction runs only if that commits', async ({ client, queue, until }) => {
-  const producer = client.producer({ transactionalId: 'shop' });
-  const aborted = producer.transaction(async () => {
-    await queue.add(1, { producer });
-    throw new Error('no');
-  });
-  await assert.rejects(aborted, /no/);
-  await producer.transaction(() => queue.add(2, { producer }));
-  const done: number[] = [];
-  await queue.work(({ data }) => done.push(data));
-  await until(() => done.length > 0);
-  assert.deepEqual(done, [2]);
+scene(
+  'jobs and records share the fate of their transaction, however long they take',
+  async (it) => {
+    const { client, world, sleep } = it;
+    const { random } = world;
+    const slowly = <Value>(value: Value) => sleep(random.integer(50)).then(() => value);
+    const queues = [
+      () => it.queue,
+      () => new Queue<number>(client, 'q'),
+      () => new Queue(client, 'q', { schema: z.number().refine(() => slowly(true)) }),
+    ];
+    await it.queue.addAll([]);
+    const plain = client.producer({ transactionalId: 'plain' });
+    const value = { serialize: (data: number) => slowly(`${data}`) };
+    const typed = client.producer({ transactionalId: 'typed', value });
+    const committed: number[] = [];
+    for (const data of numbers(60)) {
+      const queue = queues[random.integer(queues.length + 1)]?.();
+      const isAborted = random.integer(2) === 0;
+      const work = async (): Promise<void> => {
+        const sending =
+          queue?.add(data, { producer: plain }) ?? typed.send({ topic: 'jobs.q', value: data });
+        if (random.integer(3) === 0) await sending;
+        else sending.catch(() => undefined);
+        if (isAborted) throw new Error('no');
+      };
+      const ending = (queue === undefined ? typed : plain).transaction(work);
+      await (isAborted ? assert.rejects(ending, /no/) : ending.then(() => committed.push(data)));
+    }
+    await assert.rejects(queues[1]!().add(-1, { producer: plain }), /no transaction is open/);
+    const done: number[] = [];
+    await it.queue.work(({ data }) => done.push(data));
+    await sleep(10_000);
+    assert.deepEqual(inOrder(done), committed);
+  },
+);
+
+scene('closing the client writes the jobs that were not awaited', async ({ world, queue }) => {
+  const client = new Client(world, { bootstrapServers: BOOTSTRAP });
+  await Promise.all([new Queue(client, 'q').add(1), client.close()]);
+  assert.equal((await queue.counts()).unfinished, 1);
 });
 
 scene('mistakes are refused with advice', async ({ client, queue }) => {

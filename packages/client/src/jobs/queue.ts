@@ -27,7 +27,6 @@ import {
   workSettings,
 } from './options.ts';
 import { setUpQueue } from './setup.ts';
-import { Turns } from './turns.ts';
 import { Worker } from './worker.ts';
 
 /** A worker that takes one job gets the job's whole batch. */
@@ -51,7 +50,6 @@ export class Queue<Data = unknown, Input = Data> {
   readonly #client: Client;
   readonly #options: QueueOptions<Data, Input>;
   readonly #workers = new Set<Worker>();
-  readonly #turns = new Turns();
   #settingUp: Promise<void> | undefined;
   #isSetUp = false;
   #producer: Producer | undefined;
@@ -70,6 +68,7 @@ export class Queue<Data = unknown, Input = Data> {
   /** Resolves with the job's id once the brokers have stored the job. */
   async add(data: Input, options: AddOptions = noOptions): Promise<string> {
     if (options !== noOptions) checkOptions('add', options);
+    this.#checkOpen();
     const { signal } = options;
     const made = this.#recordOf(data, options);
     const stored = await this.#send(made, options, (producer, record) =>
@@ -85,6 +84,7 @@ export class Queue<Data = unknown, Input = Data> {
   async addAll(jobs: Iterable<NewJob<Input>>, options: SendOptions = {}): Promise<void> {
     shapes.check(jobs, shapes.iterable, 'jobs');
     checkOptions('addAll', options);
+    this.#checkOpen();
     const { signal } = options;
     await this.#send(this.#recordsOf(jobs), options, (producer, records) =>
       producer.sendAll(records, { signal }),
@@ -105,6 +105,7 @@ export class Queue<Data = unknown, Input = Data> {
   async schedule(name: string, options: ScheduleOptions<Input>): Promise<void> {
     shapes.check(name, identifier, 'the name of a schedule');
     checkOptions('a schedule', options);
+    this.#checkOpen();
     shapes.check(options.cron, shapes.text, 'the option cron of a schedule');
     const made = Promise.resolve(this.#encode(options.data)).then((value) =>
       scheduleRecord(this.names, name, value, options),
@@ -159,7 +160,6 @@ export class Queue<Data = unknown, Input = Data> {
     // Handlers may add jobs until they end.
     do await Promise.all([...this.#workers].map((worker) => worker.stop(options)));
     while (this.#workers.size > 0);
-    await orAborted(this.#turns.ended, options.signal).catch(() => undefined);
     this.#isClosed = true;
     await this.#producer?.close({ signal: options.signal });
   }
@@ -168,30 +168,28 @@ export class Queue<Data = unknown, Input = Data> {
     return this.close();
   }
 
-  /** The turn of a call ends when its producer has the records, since the producer keeps their order. */
+  /** Calls keep their order and their transaction, also if one waits for its schema or for the set-up. */
   #send<Made, Result>(
     made: Made | Promise<Made>,
     options: SendOptions,
     send: (producer: Producer, made: Made) => Promise<Result>,
   ): Promise<Result> {
-    if (this.#isSetUp && this.#turns.isFree && !(made instanceof Promise))
-      return send(this.#producerFor(options), made);
-    const turn = this.#turns.take(this.#afterSetUp(made, options), (value) => ({
-      sending: send(this.#producerFor(options), value),
-    }));
-    return orAborted(
-      turn.then(({ sending }) => sending),
-      options.signal,
-    );
+    const producer = this.#producerFor(options);
+    const { turns } = producer;
+    if (this.#isSetUp && turns.pending === undefined && !(made instanceof Promise))
+      return send(producer, made);
+    const sending = turns.take(this.#afterSetUp(made, options), (value) => send(producer, value));
+    return orAborted(sending, options.signal);
   }
 
   /** The broker refuses an invalid schedule with its whole batch, so no job may be in that. */
   #sendAlone(made: ProducerRecord | Promise<ProducerRecord>, { signal }: WaitOptions) {
-    const turn = this.#turns.take(this.#afterSetUp(made, { signal }), async (record) => {
+    const { turns } = this.#producerFor({});
+    const sending = turns.hold(this.#afterSetUp(made, { signal }), async (record) => {
       await using producer = this.#client.producer({ createTopics: false });
       await producer.send(record, { signal });
     });
-    return orAborted(turn, signal);
+    return orAborted(sending, signal);
   }
 
   #recordOf(data: Input, options: JobOptions): ProducerRecord | Promise<ProducerRecord> {
@@ -237,7 +235,6 @@ export class Queue<Data = unknown, Input = Data> {
   /** Invalid data creates no topics. */
   async #afterSetUp<Made>(made: Made | Promise<Made>, { signal }: WaitOptions): Promise<Made> {
     const value = await made;
-    this.#checkOpen();
     if (this.#isSetUp) return value;
     this.#settingUp ??= setUpQueue(this.#client, this.names, this.#options, 'adding')
       .then(() => {

@@ -268,7 +268,8 @@ export class Slots {
     }
     const renewalMs = (this.#parts.consumer.lockDurationMs ?? 0) * RENEWAL_PART;
     const all = [...this.#running, ...this.#storing.keys(), ...this.#singles, ...this.#waiting];
-    for (const held of all) if (nowMs - held.renewedMs >= renewalMs) this.#renew(held, nowMs);
+    for (const held of all)
+      if (nowMs - held.renewedMs >= renewalMs || !held.record.isHeld) this.#renew(held, nowMs);
     this.#timer = all.length === 0 ? undefined : this.#checkAfter(Math.min(nextMs, renewalMs));
     this.#parts.onChange();
   }

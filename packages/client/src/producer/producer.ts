@@ -23,6 +23,7 @@ import type { ProducerRecord } from './record.ts';
 import { Runs } from './runs.ts';
 import { Sender } from './sender.ts';
 import { Transactions } from './transactions.ts';
+import { Turns } from './turns.ts';
 
 const membership = shapes.fields({
   groupId: shapes.text,
@@ -40,6 +41,8 @@ const membership = shapes.fields({
  * ```
  */
 export class Producer {
+  /** For serializers and libraries, which prepare records before they send them. */
+  readonly turns: Turns = new Turns(() => this.#transactions?.checkOpen());
   readonly #cluster: Cluster;
   readonly #settings: ProducerSettings;
   readonly #lane: string;
@@ -211,6 +214,7 @@ export class Producer {
     shapes.check(options, shapes.waitOptions, 'options');
     const { signal } = options;
     throwIfAborted(signal);
+    if (this.turns.pending !== undefined) await orAborted(this.turns.pending, signal);
     this.#sender.beginFlush();
     try {
       await orAborted(this.#settled(), signal);
@@ -261,12 +265,14 @@ export class Producer {
    */
   async commitTransaction(options: AskOptions = {}): Promise<void> {
     shapes.check(options, shapes.timedOptions, 'options');
+    while (this.turns.pending !== undefined) await orAborted(this.turns.pending, options.signal);
     await this.#transactional().end('commit', () => this.#settleCommit(), options);
   }
 
   /** Aborts the transaction. After a `TimeoutError`, call this again. */
   async abortTransaction(options: AskOptions = {}): Promise<void> {
     shapes.check(options, shapes.timedOptions, 'options');
+    while (this.turns.pending !== undefined) await orAborted(this.turns.pending, options.signal);
     await this.#transactional().end('abort', () => this.#settleAbort(), options);
   }
 

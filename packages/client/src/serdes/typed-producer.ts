@@ -5,8 +5,8 @@
  * Synchronous serializers need no promise. While an asynchronous one runs, later records wait.
  */
 
+import { ruleTopicOf } from '@odradek/wire/delays';
 import type { Content, NewHeader } from '@odradek/wire/records';
-import type { AbortSignalLike, World } from '@odradek/world';
 import * as shapes from '../arguments/shapes.ts';
 import type { AskOptions } from '../cluster/cluster.ts';
 import { asError } from '../errors/errors.ts';
@@ -17,7 +17,8 @@ import type { Acknowledgement, RangeAcknowledgement } from '../producer/delivery
 import type { Producer as BytesProducer } from '../producer/producer.ts';
 import { type ProducerRecord, toHeaders } from '../producer/record.ts';
 import { checkEnvelope } from '../producer/record-shape.ts';
-import { orAborted, type WaitOptions, within } from '../waiting/abort.ts';
+import type { Turns } from '../producer/turns.ts';
+import type { WaitOptions } from '../waiting/abort.ts';
 import { SerializationError } from './errors.ts';
 import type { RecordPart, Serializer } from './serde.ts';
 
@@ -48,24 +49,23 @@ export interface Serializers<Key, Value> {
 }
 
 export class TypedProducer<Key, Value> implements Producer<Key, Value> {
-  readonly #world: World;
   readonly #producer: BytesProducer;
   readonly #key: Serializer<Key>;
   readonly #value: Serializer<Value>;
   /** The serializers' second argument, cached by topic. */
   readonly #parts = new Map<string, { readonly key: RecordPart; readonly value: RecordPart }>();
-  /** Set while later records must wait for a serializer. */
-  #last: Promise<void> | undefined;
 
   constructor(
-    world: World,
     producer: BytesProducer,
     serializers: { key: Serializer<Key>; value: Serializer<Value> },
   ) {
-    this.#world = world;
     this.#producer = producer;
     this.#key = serializers.key;
     this.#value = serializers.value;
+  }
+
+  get turns(): Turns {
+    return this.#producer.turns;
   }
 
   get bufferedBytes(): number {
@@ -79,10 +79,10 @@ export class TypedProducer<Key, Value> implements Producer<Key, Value> {
   send(record: ProducerRecord<Key, Value>, options?: WaitOptions): Promise<Acknowledgement> {
     try {
       const written = this.#serialize(record);
-      if (this.#last === undefined && !(written instanceof Promise)) {
+      if (this.turns.pending === undefined && !(written instanceof Promise)) {
         return this.#producer.send(written, options);
       }
-      return this.#inTurn(written, (bytes) => ({ promise: this.#producer.send(bytes, options) }));
+      return this.turns.take(written, (bytes) => this.#producer.send(bytes, options));
     } catch (error) {
       return Promise.reject(error);
     }
@@ -101,10 +101,10 @@ export class TypedProducer<Key, Value> implements Producer<Key, Value> {
       throw error;
     }
     const isReady = (each: Written): each is ProducerRecord => !(each instanceof Promise);
-    if (this.#last === undefined && written.every(isReady))
+    if (this.turns.pending === undefined && written.every(isReady))
       return this.#producer.sendAll(written, options);
     const all = Promise.all(written.map((each) => Promise.resolve(each)));
-    return this.#inTurn(all, (bytes) => ({ promise: this.#producer.sendAll(bytes, options) }));
+    return this.turns.take(all, (bytes) => this.#producer.sendAll(bytes, options));
   }
 
   async sendEach(
@@ -116,18 +116,14 @@ export class TypedProducer<Key, Value> implements Producer<Key, Value> {
 
   enqueue(record: ProducerRecord<Key, Value>, options?: WaitOptions): Promise<void> | undefined {
     const written = this.#serialize(record);
-    if (this.#last === undefined && !(written instanceof Promise)) {
+    if (this.turns.pending === undefined && !(written instanceof Promise)) {
       return this.#producer.enqueue(written, options);
     }
-    return this.#inTurn(written, (bytes) => ({
-      promise: this.#producer.enqueue(bytes, options) ?? Promise.resolve(),
-    }));
+    return this.turns.take(written, (bytes) => this.#producer.enqueue(bytes, options));
   }
 
-  async flush(options: WaitOptions = {}): Promise<void> {
-    shapes.check(options, shapes.waitOptions, 'options');
-    await this.#handedOver(options.signal);
-    await this.#producer.flush(options);
+  flush(options?: WaitOptions): Promise<void> {
+    return this.#producer.flush(options);
   }
 
   initTransactions(options?: AskOptions): Promise<void> {
@@ -146,82 +142,24 @@ export class TypedProducer<Key, Value> implements Producer<Key, Value> {
     return this.#producer.sendOffsets(offsets, group, options);
   }
 
-  async commitTransaction(options?: AskOptions): Promise<void> {
-    shapes.check(options, shapes.timedOptions, 'options');
-    await this.#handedOver(options?.signal);
-    await this.#producer.commitTransaction(options);
+  commitTransaction(options?: AskOptions): Promise<void> {
+    return this.#producer.commitTransaction(options);
   }
 
-  async abortTransaction(options?: AskOptions): Promise<void> {
-    shapes.check(options, shapes.timedOptions, 'options');
-    await this.#handedOver(options?.signal);
-    await this.#producer.abortTransaction(options);
+  abortTransaction(options?: AskOptions): Promise<void> {
+    return this.#producer.abortTransaction(options);
   }
 
-  async transaction<Result>(work: () => Promise<Result>, options?: AskOptions): Promise<Result> {
-    shapes.check(work, shapes.callback, 'work');
-    return this.#producer.transaction(async () => {
-      const result = await work();
-      await this.#last;
-      return result;
-    }, options);
+  transaction<Result>(work: () => Promise<Result>, options?: AskOptions): Promise<Result> {
+    return this.#producer.transaction(work, options);
   }
 
-  async close(options: Parameters<BytesProducer['close']>[0] = {}): Promise<void> {
-    shapes.check(options, shapes.timedOptions, 'options');
-    const { timeoutMs, signal } = options;
-    if (this.#last === undefined) return this.#producer.close(options);
-    const { clock } = this.#world;
-    const startMs = clock.monotonicMs();
-    const inTime =
-      timeoutMs === undefined
-        ? this.#last
-        : within(this.#world, this.#last, timeoutMs, 'serializing the last records');
-    // When time is up, the remaining records fail as well.
-    await orAborted(inTime, signal).catch(() => undefined);
-    if (timeoutMs === undefined) return this.#producer.close(options);
-    const leftMs = Math.max(0, timeoutMs - (clock.monotonicMs() - startMs));
-    return this.#producer.close({ ...options, timeoutMs: leftMs });
+  close(options?: Parameters<BytesProducer['close']>[0]): Promise<void> {
+    return this.#producer.close(options);
   }
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.close();
-  }
-
-  async #handedOver(signal: AbortSignalLike | undefined): Promise<void> {
-    if (this.#last !== undefined) await orAborted(this.#last, signal);
-  }
-
-  /**
-   * Calls `take` after all earlier records. It returns an object, because a returned promise would
-   * be awaited.
-   */
-  async #inTurn<Bytes, Result>(
-    written: Bytes | Promise<Bytes>,
-    take: (bytes: Bytes) => { readonly promise: Promise<Result> },
-  ): Promise<Result> {
-    const before = this.#last;
-    const hand = async (): Promise<{ readonly promise: Promise<Result> }> => {
-      let bytes: Bytes;
-      try {
-        bytes = await written;
-      } finally {
-        // It never rejects, so a failure does not affect later records.
-        await before;
-      }
-      return take(bytes);
-    };
-    const taken = hand();
-    const handedOver = taken.then(
-      () => undefined,
-      () => undefined,
-    );
-    this.#last = handedOver;
-    void handedOver.then(() => {
-      if (this.#last === handedOver) this.#last = undefined;
-    });
-    const { promise } = await taken;
-    return promise;
   }
 
   #serialize(record: ProducerRecord<Key, Value>): Written {
@@ -259,7 +197,8 @@ export class TypedProducer<Key, Value> implements Producer<Key, Value> {
   #partsOf(topic: string): { readonly key: RecordPart; readonly value: RecordPart } {
     const known = this.#parts.get(topic);
     if (known !== undefined) return known;
-    const made = { key: { topic, part: 'key' }, value: { topic, part: 'value' } } as const;
+    const of = { topic: ruleTopicOf(topic) };
+    const made = { key: { ...of, part: 'key' }, value: { ...of, part: 'value' } } as const;
     this.#parts.set(topic, made);
     return made;
   }

@@ -5,7 +5,7 @@ import type { Consumer } from '../consumer/consumer.ts';
 import { BOOTSTRAP, type BrokerContext, playWithBroker } from '../testing/simulated-broker.ts';
 import * as serdes from './built-in.ts';
 import { DeserializationError, SerializationError } from './errors.ts';
-import type { Serde } from './serde.ts';
+import type { RecordPart, Serde } from './serde.ts';
 
 interface Order {
   readonly id: number;
@@ -29,6 +29,16 @@ async function read<Key, Value>(
 }
 
 suite('typed producers and consumers', () => {
+  test('name the target of a delayed record to its serializer', () =>
+    playWithBroker(async (context) => {
+      await using client = clientOf(context);
+      const value = {
+        serialize: (_: number, { topic }: RecordPart) => assert.fail(`for ${topic}.`),
+      };
+      const sending = client.producer({ value }).send({ topic: '__delayed.t', value: 1 });
+      await assert.rejects(sending, /for t\./);
+    }));
+
   test('return keys and values as they were sent', () =>
     playWithBroker(async (context) => {
       await using client = clientOf(context);

@@ -47,9 +47,7 @@ export class ShareFetcher {
   readonly #ready = new Fifo<Delivery>();
   readonly #locks = new Locks();
   readonly #unseen = new UnseenRecords({
-    isLocked: (acquired) =>
-      this.#leaders.get(acquired.nodeId)?.holds(acquired) === true &&
-      !acquired.isLate(this.#nowMs()),
+    isLocked: (acquired) => this.holds(acquired) && !acquired.isLate(this.#nowMs()),
     send: (acquired) => this.#sendBack(acquired),
   });
   readonly #partitions: SharedPartitions;
@@ -139,6 +137,10 @@ export class ShareFetcher {
     const before = leader.dueMs;
     leader.note(acquired);
     if (leader.dueMs !== before) this.pump();
+  }
+
+  holds(acquired: Acquired): boolean {
+    return this.#leaders.get(acquired.nodeId)?.holds(acquired) === true;
   }
 
   /** The reader will not get to the rest of these. */

@@ -117,6 +117,11 @@ export class ShareRecord<Key = Buffer, Value = Buffer> {
     await fetcher.renew(acquired);
   }
 
+  /** False once its session has ended, so that the broker delivers it again. */
+  get isHeld(): boolean {
+    return this.#origin.fetcher.holds(this.#origin.acquired);
+  }
+
   #acknowledge(state: FinalState): void {
     const { acquired, place, fetcher } = this.#origin;
     if (acquired.acknowledge(place, state)) fetcher.note(acquired);
