@@ -413,7 +413,7 @@ export const runbooks = {
       'A failover would lose more than a minute, or would break something, or there is no standby site.',
     steps: [
       '`odradek site drill` tells what would be lost or break.',
-      'After a failover, `odradek site rejoin` makes the site that was lost the standby, and `odradek site pair` makes a new cluster the standby.',
+      'After a failover, run `odradek site rejoin` against the site that was lost, or `odradek site pair` against a new cluster, to make that the standby.',
     ],
   },
   NodeOverloaded: {

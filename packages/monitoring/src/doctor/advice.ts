@@ -11,6 +11,8 @@ const allFlags: readonly Flag[] = ['bootstrap-server', 'profile', 'command-confi
 const flagsOf: readonly (readonly [command: RegExp, flags: readonly Flag[]])[] = [
   // The cluster is the one in the application's options.
   [/^odradek streams check /, []],
+  // They run against the site that is to follow.
+  [/^odradek site (rejoin|pair)\b/, []],
   [
     /^odradek (cluster|configs|debug bundle|delete-records|doctor|groups|iceberg|links|log dirs|quorum|site|streams|topics)\b/,
     allFlags,
