@@ -3,6 +3,9 @@
 import assert from 'node:assert/strict';
 import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { test } from 'node:test';
+import { setTimeout as sleep } from 'node:timers/promises';
+import { Client } from '@odradek/client';
+import { Queue } from '@odradek/client/jobs';
 import { sinkConnector } from '@odradek/connect';
 import { startWorker } from '@odradek/connect/worker';
 import { SqlClient } from '@odradek/sql';
@@ -85,7 +88,7 @@ test('connectors and views move to the other site and back, and write nothing tw
   }
 });
 
-test('a worker with the addresses of both sites goes on at the other one', async () => {
+test('a worker with the addresses of both sites goes on at the other one, and no short job runs twice', async () => {
   await using pair = await SitePair.start();
   const { east, west } = pair;
   const { worker, written } = await startSinkWorker(pair.bootstrapServers);
@@ -93,7 +96,18 @@ test('a worker with the addresses of both sites goes on at the other one', async
   await east.write('orders', 'a');
   await worker.put('out', sinkConfig);
   await eventually(() => assert.deepEqual(written, ['a']), patience);
+  await using client = new Client({ bootstrapServers: pair.bootstrapServers, logLevel: 'error' });
+  const queue = new Queue<number>(client, 'q');
+  const jobs = Array.from({ length: 2000 }, (_job, data) => ({ data }));
+  await queue.addAll(jobs);
+  const done: number[] = [];
+  let jobMs = 100;
+  await queue.work(({ data }) => sleep(jobMs).then(() => done.push(data)), { concurrency: 4 });
+  await eventually(() => assert.ok(done.length > 0), patience);
   await west.succeed(`site switch-over --other ${east.address} --execute`);
+  jobMs = 0;
+  await eventually(() => assert.equal(new Set(done).size, jobs.length), patience);
+  assert.equal(done.length, jobs.length);
   await west.write('orders', 'b');
   await eventually(() => assert.deepEqual(written, ['a', 'b']), patience);
 });

@@ -32,6 +32,7 @@ import { type BrokerParts } from '../broker-parts.ts';
 import { type Draft } from '../draft.ts';
 import { servesShareGroups } from '../groups/protocols.ts';
 import { handler } from '../handler.ts';
+import { isHeldForSwitchover } from '../other-site.ts';
 import { isAboutLeader, LeaderHints } from '../records/leader-hints.ts';
 import { readRefusal, refuseShareRequest } from './refusal.ts';
 
@@ -202,7 +203,9 @@ class Fetching {
     }
     const fetch = new ShareFetch(
       { world, pool: replicas.pool },
-      partitions,
+      partitions.filter(
+        ({ replica }) => !isHeldForSwitchover(this.#broker, replica, this.#context),
+      ),
       {
         memberId: this.#memberId,
         mode: shareAcquireMode === RECORD_LIMIT ? 'record-limit' : 'batch-optimized',
