@@ -180,3 +180,14 @@ test('the batches of one turn share the time for checks, and one pause does not 
   for (const task of tasks.splice(0)) task();
   assert.equal(batch(), true);
 });
+
+test("a delayed record is checked against its target's schemas when it is produced", async (t) => {
+  const { client, producer, schemas } = await setUp(t);
+  const delay = (value: Buffer, id: string) =>
+    producer.send({ topic: `__delayed.${topic}`, value, headers: { 'deliver-id': id } });
+  await assert.rejects(delay(withId(9), 'a'), /wrong schema: unknown/);
+  await delay(withId(1), 'b');
+  const consumer = client.consumer({ topics: topic, autoOffsetReset: 'earliest' });
+  assert.deepEqual((await consumer.records().next()).value?.value, withId(1));
+  assert.ok(schemas.questions.every((question) => question.topic === topic));
+});

@@ -1,7 +1,7 @@
 /** `@odradek/broker/delays`: runs a forwarder for each staging partition that this broker leads. See decision 0073. */
 import { Client } from '@odradek/client/any-world';
 import type { RecordInspector } from '@odradek/log';
-import { targetTopicOf } from '@odradek/wire/delays';
+import { ruleTopicOf } from '@odradek/wire/delays';
 import type { Timer } from '@odradek/world';
 import type { Replica } from '../replicas/replica.ts';
 import type { DelayParts, DelayReport, RunningDelays } from '../report/delay-host.ts';
@@ -33,12 +33,25 @@ class Delays implements RunningDelays {
     return Array.from(this.#forwarders.values(), ({ report }) => report);
   }
 
-  checkOf(replica: Replica, transactionalId: string | null): RecordInspector {
+  contractOf(
+    replica: Replica,
+    transactionalId: string | null,
+  ): Pick<Replica, 'topic' | 'contract'> {
+    const topic = ruleTopicOf(replica.topic);
+    const isOwn = transactionalId === transactionalIdOf(replica);
+    return { topic, contract: isOwn ? undefined : this.#parts.config.topic(topic).contract };
+  }
+
+  checkOf(
+    replica: Replica,
+    transactionalId: string | null,
+    next?: RecordInspector,
+  ): RecordInspector {
     const { world, config } = this.#parts;
-    const target = targetTopicOf(replica.topic) ?? '';
+    const target = ruleTopicOf(replica.topic);
     const { maxMessageBytes: bytesMax, cleanupCompact: needsKey } = config.logConfig(target);
     return new RequestCheck({
-      ...{ nowMs: world.clock.nowMs(), target, bytesMax, needsKey },
+      ...{ nowMs: world.clock.nowMs(), target, bytesMax, needsKey, next },
       takesIds: (this.#forwarders.get(replica)?.idCount ?? 0) < IDS_MAX,
       ownEpoch: transactionalId === transactionalIdOf(replica) ? replica.leaderEpoch : undefined,
     });
@@ -90,7 +103,7 @@ class Delays implements RunningDelays {
 
   #forwarderOf(replica: Replica): Forwarder {
     const { world, metadata, ownClient } = this.#parts;
-    const target = targetTopicOf(replica.topic) ?? '';
+    const target = ruleTopicOf(replica.topic);
     const countOf = (topic: string) => metadata.state.topics.get(topic)?.partitions.length;
     return new Forwarder(replica, {
       world,

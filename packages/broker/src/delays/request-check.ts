@@ -12,6 +12,8 @@ interface RequestRules {
   readonly takesIds: boolean;
   /** Set if the batch comes from the partition's forwarder, which must be that of the present leader. */
   readonly ownEpoch: number | undefined;
+  /** The check of the target's schemas. */
+  readonly next: RecordInspector | undefined;
 }
 
 export const IDS_MAX = 1_000_000;
@@ -36,7 +38,12 @@ export class RequestCheck implements RecordInspector {
       if (message !== undefined) faults.push({ batchIndex, message });
       at = next;
     }
-    this.refusal = faults[0] && {
+    if (faults[0] === undefined) {
+      this.#rules.next?.inspect(records, start, end);
+      this.refusal = this.#rules.next?.refusal;
+      return;
+    }
+    this.refusal = {
       errorCode: errorCode.INVALID_RECORD,
       errorMessage: `A record cannot be delayed. ${faults[0].message}`,
       recordErrors: faults,

@@ -31,7 +31,14 @@ export interface DelayReport {
 
 export interface RunningDelays {
   readonly reports: readonly DelayReport[];
-  checkOf(replica: Replica, transactionalId: string | null): RecordInspector;
+  /** That of the target, except for the forwarder's own records. */
+  contractOf(replica: Replica, transactionalId: string | null): Pick<Replica, 'topic' | 'contract'>;
+  /** `next` gets the records that can be delayed. */
+  checkOf(
+    replica: Replica,
+    transactionalId: string | null,
+    next?: RecordInspector,
+  ): RecordInspector;
   /** The time of day has been moved. */
   wake(): void;
   stop(): void;

@@ -1,4 +1,5 @@
 /** Finds or registers the schema that a request names, and encodes JSON with it. */
+
 import { asError, type RecordPart } from '@odradek/client';
 import {
   loadWriteOf,
@@ -7,6 +8,7 @@ import {
 } from '@odradek/client/schema-registry';
 import { HttpError } from '@odradek/rest';
 import { parseJsonExactly, type SchemaType } from '@odradek/schemas';
+import { ruleTopicOf } from '@odradek/wire/delays';
 import { LRUCache } from 'lru-cache';
 import { codes, httpErrorOf } from '../base/errors.ts';
 
@@ -49,7 +51,7 @@ export class SchemaWriters {
     const key = JSON.stringify(choice);
     const known = this.#writers.get(key);
     if (known !== undefined) return known;
-    const loading = this.#load(choice);
+    const loading = this.#load({ ...choice, topic: ruleTopicOf(choice.topic) });
     loading.catch(() => this.#writers.delete(key));
     this.#writers.set(key, loading);
     return loading;

@@ -1,7 +1,6 @@
 /** Tells what a failover would lose or break now. It changes nothing. */
-
 import type { Admin, SiteDescription } from '@odradek/client/any-world';
-import { targetTopicOf } from '@odradek/wire/delays';
+import { ruleTopicOf } from '@odradek/wire/delays';
 import { SITE_LINK } from '@odradek/wire/sites';
 import { some } from '@odradek/world/text';
 import { keyOf } from '../partition-key.ts';
@@ -131,9 +130,7 @@ async function heardLosses(
   const [link] = await admin.links.describe(SITE_LINK, { signal });
   const ends = new Map(topics.map(({ name, endOffsets }) => [name, endOffsets]));
   return (link?.topics ?? [])
-    .flatMap(({ name, partitions }) =>
-      (targetTopicOf(name) ?? name).startsWith('__') ? [] : partitions,
-    )
+    .flatMap(({ name, partitions }) => (ruleTopicOf(name).startsWith('__') ? [] : partitions))
     .flatMap(({ topic, partition, sourceEndOffset = 0, copiedOffset = 0 }) => {
       const fromOffset = ends.get(topic)?.[partition] ?? 0;
       const count = Math.max(sourceEndOffset, copiedOffset) - fromOffset;

@@ -1,8 +1,7 @@
 /** Makes a site that was replaced the standby of the one that has taken over. */
-
 import type { LinkStatus, SiteDescription } from '@odradek/client/any-world';
 import { isOwnTopicOfSite } from '@odradek/machines/cluster';
-import { targetTopicOf } from '@odradek/wire/delays';
+import { ruleTopicOf } from '@odradek/wire/delays';
 import { SITE_LINK } from '@odradek/wire/sites';
 import { deadlineIn, patiently } from '../context/waiting.ts';
 import { changeTopics, describeLink } from '../links/chosen-topics.ts';
@@ -150,9 +149,7 @@ export async function untilProtected(
 /** A partition that only lacks its first records is copied again, and loses nothing. */
 function divergedIn({ topics }: LinkStatus): Loss[] {
   return topics
-    .flatMap(({ name, partitions }) =>
-      (targetTopicOf(name) ?? name).startsWith('__') ? [] : partitions,
-    )
+    .flatMap(({ name, partitions }) => (ruleTopicOf(name).startsWith('__') ? [] : partitions))
     .filter(({ problemCode }) => problemCode !== 'link.first-records-deleted')
     .flatMap(({ topic, partition, divergedOffset: fromOffset, copiedOffset = 0 }) =>
       fromOffset === undefined

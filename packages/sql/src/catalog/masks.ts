@@ -1,4 +1,5 @@
 /** Hides fields. It is part of a table's definition, so that no condition or join can find out what is hidden. */
+import { ruleTopicOf } from '@odradek/wire/delays';
 import { quotedName, quotedText, type SqlType, typeText } from '../model/types.ts';
 
 export const HIDDEN = '••••';
@@ -9,7 +10,9 @@ export function maskedFieldsOf(topic: string, rules: readonly string[]): string[
   return rules.flatMap((rule) => {
     const colon = rule.indexOf(':');
     const topics = colon < 0 ? '*' : rule.slice(0, colon).trim();
-    const applies = topics.endsWith('*') ? topic.startsWith(topics.slice(0, -1)) : topic === topics;
+    const applies = [topic, ruleTopicOf(topic)].some((name) =>
+      topics.endsWith('*') ? name.startsWith(topics.slice(0, -1)) : name === topics,
+    );
     const field = rule.slice(colon + 1);
     return applies ? field.trim().toLowerCase() : [];
   });

@@ -158,7 +158,8 @@ export class Production implements BatchAppender {
     options: AppendOptions,
     listed?: PartitionResponse,
   ): PartitionResponse {
-    if (replica.contract !== undefined || this.#broker.contracts.holds(this.#context.connection)) {
+    const mayHaveContract = replica.contract !== undefined || replica.isStaging;
+    if (mayHaveContract || this.#broker.contracts.holds(this.#context.connection)) {
       return this.#appendChecked(replica, records, options, listed ?? failure(index, 0));
     }
     const result = this.#tryAppend(replica, records, options);
@@ -172,8 +173,9 @@ export class Production implements BatchAppender {
     response: PartitionResponse,
   ): PartitionResponse {
     this.#awaited++;
+    const delays = replica.isStaging ? this.#broker.delays.running : undefined;
     this.#broker.contracts.append(this.#context.connection, {
-      replica,
+      replica: delays?.contractOf(replica, this.#request.transactionalId) ?? replica,
       append: (inspector) => {
         if (isGone(replica)) return errorCode.NOT_LEADER_OR_FOLLOWER;
         const { leaderEpoch } = replica;
@@ -194,6 +196,7 @@ export class Production implements BatchAppender {
       const inspector = this.#broker.delays.running?.checkOf(
         replica,
         this.#request.transactionalId,
+        options.inspector,
       );
       // Producers retry this error, and the code is being loaded.
       if (inspector === undefined) return errorCode.NOT_LEADER_OR_FOLLOWER;
