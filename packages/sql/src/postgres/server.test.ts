@@ -256,7 +256,7 @@ test('COPY writes text and CSV', async (t) => {
     ["COPY orders TO 'orders.csv'", 'E ERROR 0A000 13, Z I'],
     ['COPY public."a-b" (x) TO STDOUT', 'H, c, C COPY 0, Z I'],
   ]);
-  assert.equal(sessions.runs.at(-1)?.statement, 'SELECT x FROM "public"."a-b"');
+  assert.equal(sessions.runs.at(-1)?.statement, 'SELECT /*+ postgres */ x FROM "public"."a-b"');
 });
 
 test('a statement ends when its key cancels it, its client goes, or the server stops', async (t) => {

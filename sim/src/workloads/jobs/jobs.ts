@@ -22,8 +22,8 @@ const ATTEMPTS = 3;
 const CATCH_UP_MS_MAX = 200_000;
 const AWAY_MS_MAX = 8000;
 const ZONE = 'Europe/Prague';
-/** When the clocks of that zone go from 2:00 to 3:00, and from 3:00 back to 2:00. */
-const [SPRING_MS, AUTUMN_MS] = [Date.UTC(2026, 2, 29, 1), Date.UTC(2026, 9, 25, 1)];
+/** On 29 March 2026, the clocks of that zone go from 2:00 to 3:00, and on 25 October back to 2:00. */
+const [SPRING_MS, AUTUMN_MS] = [1_774_746_000_000, 1_792_890_000_000];
 const PATIENT = { requestTimeoutMs: 4000, callTimeoutMs: 8000 };
 
 const schedules: readonly Schedule[] = [

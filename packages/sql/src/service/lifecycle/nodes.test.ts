@@ -172,6 +172,8 @@ test('three nodes share a view, answer lookups for each other, and take over', a
 });
 
 test('a node without a worker leaves its views to a separate service', async () => {
+  // Other test files share this process.
+  const earlier = new Set(processesOf('view-process'));
   await using node = await startServer({
     settings: { ...quickGroups, 'sql.views.worker.enable': 'false' },
   });
@@ -196,5 +198,5 @@ test('a node without a worker leaves its views to a separate service', async () 
       /looks up 1 key/,
     );
   });
-  assert.equal(processesOf('view-process').length, 1);
+  assert.equal(new Set(processesOf('view-process')).difference(earlier).size, 1);
 });
