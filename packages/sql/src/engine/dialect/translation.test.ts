@@ -78,4 +78,5 @@ test('a view keeps its dialect, whoever reads it', async () => {
     SELECT round(avg(cents)) AS mean, sum(cents / 2) AS halves, max(n::float8::numeric / 4)::text AS quarter FROM sales`);
   assert.deepEqual(await rowsOf(session, 'SELECT max(half) / 2 FROM halves'), [[1.5]]);
   await untilRows(session, 'FROM means', [['7', '6', '0.75']]);
+  await rows('DROP MATERIALIZED VIEW means');
 });
