@@ -79,8 +79,13 @@ async function compareScripts(score: Score, options: SuiteOptions): Promise<void
 
 const files = { ...toolFiles, ...scriptFiles };
 
+/** Apache Kafka shows a share group's start offset from before its last acknowledgement, and Odradek the present one. */
+function withoutFinishedStart(text: string): string {
+  return text.replace(/(?<=START-OFFSET +LAG\n\S+ +\S+ +\d+ +)\d+ +(?=0\n)/g, 'START ');
+}
+
 function compare(score: Score, name: string, expected: string, actual: string): void {
-  const difference = outputDifference(expected, actual);
+  const difference = outputDifference(withoutFinishedStart(expected), withoutFinishedStart(actual));
   if (difference === undefined) score.pass(name);
   else score.fail(name, `\n${difference}`);
 }

@@ -29,7 +29,7 @@ test('every command that connects to brokers names them', () => {
   for (const command of commandsFor({ client }))
     assert.equal(
       command.endsWith(' --bootstrap-server a:1,b:2'),
-      !/^odradek (connect|log dump|sql|start|streams check)/.test(command),
+      !/^odradek (connect|log dump|site (pair|rejoin)|sql|start|streams check)/.test(command),
       command,
     );
   assert.deepEqual(connectedTexts(['Run:\n  odradek topics alter t'], { client }), [

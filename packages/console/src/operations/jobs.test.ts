@@ -50,7 +50,7 @@ test('the permissions of the guide suffice, and failed jobs are masked', async (
   const { promise, resolve } = Promise.withResolvers<void>();
   const working = await new Queue(worker.client, 'emails').work(
     () => Promise.reject(new Error('ann is unknown')),
-    { attempts: 1, onFailure: ({ id }) => id === '0-1' && resolve() },
+    { attempts: 1, onFailure: ({ text }) => text.includes('"n":2') && resolve() },
   );
   await promise;
   await working.stop();
