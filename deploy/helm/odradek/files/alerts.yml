@@ -414,7 +414,7 @@ groups:
         annotations:
           summary: "No standby site has a recent recovery point"
           description: "A failover would lose more than a minute, or would break something, or there is no standby site."
-          runbook: "`odradek site drill` tells what would be lost or break. After a failover, `odradek site rejoin` makes the site that was lost the standby, and `odradek site pair` makes a new cluster the standby."
+          runbook: "`odradek site drill` tells what would be lost or break. After a failover, run `odradek site rejoin` against the site that was lost, or `odradek site pair` against a new cluster, to make that the standby."
       - alert: KafkaDelayedRecordsLate
         expr: "max by (job, topic) (odradek_delayed_behind_seconds) > 60"
         for: 1m
