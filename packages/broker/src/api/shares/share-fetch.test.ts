@@ -16,6 +16,7 @@ const topicId = 'AAAAAAAAAAAAAAAAAAAAAQ';
 /** A partition without records, of which the test says when it is lost. */
 class EmptyPartition {
   readonly key = { topicId, partition: 0 };
+  readonly replica = { topic: 'orders' };
   readonly waiters: ShareWaiter[] = [];
   failure: ReturnType<typeof failed> | undefined;
 
@@ -39,6 +40,7 @@ function broker(replica: { isLeader: boolean }, shared: EmptyPartition): BrokerP
   const parts = {
     world: { clock: { after: () => ({ cancel: () => {} }) } },
     config: { get: () => 1 << 20 },
+    site: { isDraining: false },
     quotas: { fetchBytesMax: () => 1 << 20, acquiredThrottleMs: () => 0 },
     metadata: {
       state: {
