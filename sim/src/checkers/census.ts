@@ -7,8 +7,10 @@ import { HeapGraph, type Reference } from '../../heap/heap-graph.ts';
 const collections: ReadonlySet<string> = new Set(['Map', 'Set', 'Array']);
 /** These take the name of what holds them. */
 const unnamed = /^(Map|Set|Array|Buffer|ArrayBuffer|\w+\d+Array|system \/ .*|\(.*\)|)$/;
-/** The stack and V8's compiler may hold a collection for a moment. That neither keeps it nor names it. */
-const passingRoots: ReadonlySet<string> = new Set(['(Stack roots)', '(Handle scope)']);
+/** A compiler thread holds the closures that it works on, and so all that they held, for as long as it takes. */
+const compilerRoots: ReadonlySet<string> = new Set(['(Handle scope)', '(Identity map)']);
+/** The stack may hold a collection for a moment. That neither keeps it nor names it. */
+const STACK_ROOTS = '(Stack roots)';
 /** What V8 may give an array of a few elements. */
 const SPARE_ROOM = 32;
 /** Enough to recognise a plain object. */
@@ -26,6 +28,7 @@ export async function takeCensus(opaque: readonly string[]): Promise<Map<string,
     const [type, name] = [heap.typeOf(object), heap.nameOf(object)];
     if (type.endsWith('string')) add('bytes of text', heap.bytesOf(object));
     if (type === 'code' || (type === 'object' && opaque.includes(name))) continue;
+    if (type === 'synthetic' && compilerRoots.has(name)) continue;
     if (type === 'object') add('objects', 1);
     const references = heap.referencesOf(object).filter((each) => each.type !== 'weak');
     const label = labelOf(type, name, references);
@@ -33,7 +36,7 @@ export async function takeCensus(opaque: readonly string[]): Promise<Map<string,
     else if (type === 'object' && collections.has(name))
       add(`entries of ${holder}`, sizeOf(heap, name, references));
     else if (name === 'system / JSArrayBufferData') add('bytes of buffers', heap.bytesOf(object));
-    const isPassing = type === 'synthetic' && passingRoots.has(name);
+    const isPassing = type === 'synthetic' && name === STACK_ROOTS;
     for (const { type: how, name: field, to } of references) {
       if (holders.has(to) || (isPassing && collections.has(heap.nameOf(to)))) continue;
       if (how === 'context') holders.set(to, `the variable ${field}`);

@@ -64,7 +64,7 @@ const program = `
       node.serve(id);
       note(id);
     }
-    // The stack refers to the set meanwhile, as a compiler thread may at any time.
+    // The stack refers to the set meanwhile.
     let census;
     kept.forEach(() => (census ??= takeCensus(['Plateau'])));
     plateau.add(part, await census);
@@ -73,7 +73,8 @@ const program = `
 `;
 
 test('a census finds leaks in private fields, closures and promises, and nothing else', async () => {
-  const args = ['--input-type=module', '--eval', program];
+  // As on a busy machine, the compiler still holds parts of one census during the next.
+  const args = ['--concurrent-recompilation-delay=2000', '--input-type=module', '--eval', program];
   const { stdout } = await promisify(execFile)(process.execPath, args, {
     cwd: import.meta.dirname,
   });
