@@ -2,6 +2,7 @@
 import * as shapes from '../arguments/shapes.ts';
 import type { Client } from '../client.ts';
 import { isBrokerError, UsageError } from '../errors/errors.ts';
+import type { ProducerRecord } from '../producer/record.ts';
 import type { WaitOptions } from '../waiting/abort.ts';
 import {
   type FailedJob,
@@ -11,7 +12,7 @@ import {
   removalRecord,
   removedBy,
 } from './failed-job.ts';
-import { keyOf, lastingHeaders, type StoredJob } from './job-record.ts';
+import { restartRecord, type StoredJob } from './job-record.ts';
 import type { QueueNames } from './names.ts';
 
 /** The references of failed jobs, or all of them. */
@@ -74,14 +75,9 @@ export class FailedJobs {
     await using producer = this.#client.producer({ createTopics: false });
     for await (const records of inSteps(this.#recordsAt(chosen, options))) {
       if (action === 'retry') {
-        const jobs: StoredJob[] = [];
-        for (const record of records) jobs.push(await this.#jobIn(record, options));
-        const again = jobs.map((job) => ({
-          topic: names.topic,
-          key: keyOf(job),
-          value: job.value,
-          headers: lastingHeaders(job.headers),
-        }));
+        const again: ProducerRecord[] = [];
+        for (const record of records)
+          again.push(restartRecord(names, await this.#jobIn(record, options), record));
         // Before the markers: an interruption may leave a job in both places, but never in neither.
         await producer.sendAll(again, options);
       }

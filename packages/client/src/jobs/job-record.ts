@@ -39,6 +39,7 @@ const UTF8_BYTES_MAX = 3;
 /** A schedule replaces all that waits under its key, so no job may share that. */
 const ID_KEY = 'id:';
 const SCHEDULE_KEY = 'schedule:';
+const FAILURE_ID = 'failure:';
 const reserved = /^(?:job-|deliver-|due-at$|__dlq\.errors\.)/;
 
 /** A job without an id, a delay and headers is only its value. */
@@ -96,6 +97,16 @@ export function retryRecord(names: QueueNames, job: StoredJob, delayMs: number):
   const headers: Header[] = lastingHeaders(job.headers);
   headers.push({ key: jobHeaders.attempt, value: `${attemptOf(job) + 1}` });
   headers.push(wholeMs(delayHeaders.after, delayMs));
+  return { topic: names.delayedTopic, key: keyOf(job), value: job.value, headers };
+}
+
+/**
+ * A failed job with all its attempts again. The id names the record of its failure, so the brokers
+ * drop the copies of callers that retry it at the same time, or again after an interruption.
+ */
+export function restartRecord(names: QueueNames, job: StoredJob, failure: Place): ProducerRecord {
+  const headers: Header[] = lastingHeaders(job.headers);
+  headers.push({ key: delayHeaders.id, value: FAILURE_ID + referenceOf(failure) });
   return { topic: names.delayedTopic, key: keyOf(job), value: job.value, headers };
 }
 

@@ -102,6 +102,25 @@ scene('failed jobs keep error and headers, and are retried and removed', async (
   assert.deepEqual(await failed(), []);
 });
 
+scene('callers that retry the same failed jobs at once add each of them once', async (it) => {
+  const { queue, sleep, until, failed } = it;
+  await queue.addAll(jobsOf(20));
+  const runs: number[] = [];
+  const handler = ({ data }: { data: number }): never => {
+    runs.push(data);
+    throw new Error('not yet');
+  };
+  await queue.work(handler, { attempts: 1, onFailure: () => undefined });
+  // The second round shows that a job which fails again can be retried again at once.
+  for (const round of [1, 2, 3]) {
+    await until(async () => runs.length >= 20 * round && (await failed()).length === 20);
+    await sleep(5000);
+    assert.equal(runs.length, 20 * round);
+    assert.equal(new Set(runs.slice(-20)).size, 20);
+    await Promise.all([1, 2, 3].map(() => queue.failed.retry('all')));
+  }
+});
+
 scene('a long job keeps its lock, and a hung one loses its slot', async (it) => {
   const { queue, sleep, until, failed } = it;
   await queue.addAll(jobsOf(3));

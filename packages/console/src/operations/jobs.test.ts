@@ -2,6 +2,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Queue } from '@odradek/client/jobs';
+import { eventually } from '@odradek/world/testing';
 import { History } from '../history/history.ts';
 import { Mover } from '../moves/mover.ts';
 import { Session } from '../sessions/session.ts';
@@ -62,8 +63,14 @@ test('the permissions of the guide suffice, and failed jobs are masked', async (
   const references = [rows[0]!.reference];
   assert.equal(await operations.retryJobs.run({ queue, references }, operator), 1);
   assert.equal(await operations.removeJobs.run({ queue, references: 'all' }, operator), 1);
-  assert.deepEqual((await operations.queues.run({}, operator)).rows, [
-    { queue, unfinished: 1, failed: 0, workers: 0 },
-  ]);
+  const retried = Promise.withResolvers<void>();
+  const again = await new Queue(worker.client, queue).work(() => retried.resolve());
+  await retried.promise;
+  await eventually(async () =>
+    assert.deepEqual((await operations.queues.run({}, operator)).rows, [
+      { queue, unfinished: 0, failed: 0, workers: 1 },
+    ]),
+  );
+  await again.stop();
   await assert.rejects(operations.failedJobs.run({ queue }, adder), /no queue emails/);
 });
