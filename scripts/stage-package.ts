@@ -3,7 +3,7 @@
  *
  * The JavaScript of a package is a few files: `docs/internals/decisions` says why. A Node older than its `engines`
  * name can still read them so far that it is told what it lacks. Beside them are the same files as
- * CommonJS, for whoever loads packages without Node's help, as jest does; Node itself never takes them, so
+ * CommonJS, for tools that load packages without Node's help, such as jest; Node itself never takes them, so
  * that there is one copy of each class. Its types are those that its entries lead to. What only tests use
  * is left out, and libraries stay packages of their own, ours included.
  */
@@ -40,7 +40,7 @@ interface Manifest {
 
 interface Entry {
   readonly types: string;
-  /** For Node, whoever asks: it can also `require` modules. */
+  /** For both `import` and `require` in Node, which can also `require` ES modules. */
   readonly 'module-sync': string;
   readonly require: string;
   readonly default: string;

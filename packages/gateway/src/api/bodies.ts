@@ -111,7 +111,7 @@ function publicName(name: string): string {
   throw new HttpError(codes.badRequest, `The header ${name} has credentials. Name another one.`);
 }
 
-/** The copied headers are left out, since senders sign each attempt anew. */
+/** The copied headers are left out, since senders sign each attempt separately. */
 function requestKeyOf(
   incoming: IncomingMessage,
   { idempotency_header: name }: Query,

@@ -82,6 +82,7 @@ export class KeyedWriter {
     const written = results.filter((each): each is Written => Array.isArray(each));
     if (written.length < results.length) {
       // Another attempt may have succeeded, after which its producer id has got a higher epoch.
+      // If the claims cannot be read now, the caller gets the errors of this attempt, and may repeat it.
       await this.#index.catchUp().catch(() => undefined);
       const latest = this.#index.find(claim.id);
       const isSame = latest?.atMs === claim.atMs && latest.request === claim.request;
