@@ -27,8 +27,7 @@ export async function takeCensus(opaque: readonly string[]): Promise<Map<string,
   for (const [object, holder] of holders) {
     const [type, name] = [heap.typeOf(object), heap.nameOf(object)];
     if (type.endsWith('string')) add('bytes of text', heap.bytesOf(object));
-    if (type === 'code' || (type === 'object' && opaque.includes(name))) continue;
-    if (type === 'synthetic' && compilerRoots.has(name)) continue;
+    if (isLeftOut(type, name, opaque)) continue;
     if (type === 'object') add('objects', 1);
     const references = heap.referencesOf(object).filter((each) => each.type !== 'weak');
     const label = labelOf(type, name, references);
@@ -45,6 +44,11 @@ export async function takeCensus(opaque: readonly string[]): Promise<Map<string,
     }
   }
   return figures;
+}
+
+function isLeftOut(type: string, name: string, opaque: readonly string[]): boolean {
+  if (type === 'synthetic') return compilerRoots.has(name);
+  return type === 'code' || (type === 'object' && opaque.includes(name));
 }
 
 function labelOf(type: string, name: string, references: readonly Reference[]): string | undefined {
