@@ -423,7 +423,7 @@ groups:
         annotations:
           summary: "The delayed records of {{ $labels.topic }} are not delivered in time"
           description: "Delayed records, jobs or schedules of a topic have been held up for over a minute. They are not lost."
-          runbook: "The log of the broker has the reason, such as a topic without a leader, after `delayed records cannot be delivered now`. Without such a line, a transaction that has written to the topic `__delayed.TOPIC` is still open. `kafka-transactions.sh find-hanging` names it."
+          runbook: "The log of the broker has the reason, such as a topic without a leader, after `delayed records cannot be delivered now`. Without such a line, a transaction that has written to the topic `__delayed.TOPIC` is still open, and the doctor names it. Have its producer end it, or wait for its `transaction.timeout.ms`."
       - alert: KafkaDelayedRecordsRefused
         expr: "sum by (job, topic) (increase(odradek_delayed_refused_records_total[5m])) > 0"
         for: 1m
@@ -432,7 +432,7 @@ groups:
         annotations:
           summary: "The topic {{ $labels.topic }} refuses a delayed record"
           description: "A topic refuses a delayed record that is due, for its size or its schema. The record is tried again each minute."
-          runbook: "The log of the broker has the reason, after `a topic refuses a delayed record`. Change the setting of the topic, or cancel the record by its key."
+          runbook: "The log of the broker has the reason, after `a topic refuses a delayed record`. Change the setting of the topic, or cancel the record by its key. `odradek configs describe topic TOPIC` shows the settings. After the change, the doctor reports the problem until the next try."
       - alert: KafkaGroupBehind
         expr: "(max by (job, consumergroup, topic) (kafka_consumergroup_group_lag_seconds > 600 and ignoring (group) changes(kafka_consumergroup_current_offset[5m]) > 0) unless on (consumergroup, topic) label_replace(odradek_iceberg_table_stalled, \"consumergroup\", \"connect-$1\", \"connector\", \"(.+)\")) unless on (job, consumergroup) kafka_consumergroup_members{consumergroup=~\"_sql-view-.+\"}"
         for: 10m

@@ -6,7 +6,7 @@ import { tableProblemCodes } from '@odradek/operations/iceberg';
 import { LINK_LAG_MS_MAX } from '@odradek/operations/links';
 import { POINT_AGE_MS_MAX } from '@odradek/operations/sites';
 import { VIEW_PREFIX } from '@odradek/operations/topics';
-import { type Problem, REFUSED_BATCHES_MIN, runbooks } from './runbooks.ts';
+import { DELAYED_SECONDS_MAX, type Problem, REFUSED_BATCHES_MIN, runbooks } from './runbooks.ts';
 
 interface Alert {
   readonly problem: Problem;
@@ -360,7 +360,7 @@ const alerts: readonly Alert[] = [
   },
   {
     problem: 'DelayedRecordsLate',
-    expr: 'max by (job, topic) (odradek_delayed_behind_seconds) > 60',
+    expr: `max by (job, topic) (odradek_delayed_behind_seconds) > ${DELAYED_SECONDS_MAX}`,
     for: '1m',
     summary: 'The delayed records of $topic are not delivered in time',
   },

@@ -12,6 +12,8 @@ const SKIPPING =
 
 /** A single bad record is its producer's business, and only gets a line in the broker's log. */
 export const REFUSED_BATCHES_MIN = 10;
+/** Delayed records may be held up so long, as by a transaction or a change of leaders. */
+export const DELAYED_SECONDS_MAX = 60;
 
 export const runbooks = {
   BrokerDown: {
@@ -386,7 +388,7 @@ export const runbooks = {
       'Delayed records, jobs or schedules of a topic have been held up for over a minute. They are not lost.',
     steps: [
       'The log of the broker has the reason, such as a topic without a leader, after `delayed records cannot be delivered now`.',
-      'Without such a line, a transaction that has written to the topic `__delayed.TOPIC` is still open. `kafka-transactions.sh find-hanging` names it.',
+      'Without such a line, a transaction that has written to the topic `__delayed.TOPIC` is still open, and the doctor names it. Have its producer end it, or wait for its `transaction.timeout.ms`.',
     ],
   },
   DelayedRecordsRefused: {
@@ -395,7 +397,7 @@ export const runbooks = {
       'A topic refuses a delayed record that is due, for its size or its schema. The record is tried again each minute.',
     steps: [
       'The log of the broker has the reason, after `a topic refuses a delayed record`.',
-      'Change the setting of the topic, or cancel the record by its key.',
+      'Change the setting of the topic, or cancel the record by its key. `odradek configs describe topic TOPIC` shows the settings. After the change, the doctor reports the problem until the next try.',
     ],
   },
   SiteWaits: {

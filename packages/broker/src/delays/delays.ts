@@ -3,6 +3,7 @@ import { Client } from '@odradek/client/any-world';
 import type { RecordInspector } from '@odradek/log';
 import { ruleTopicOf } from '@odradek/wire/delays';
 import type { Timer } from '@odradek/world';
+import { DELAYS_CLIENT_ID } from '../replicas/refused-writes.ts';
 import type { Replica } from '../replicas/replica.ts';
 import type { DelayParts, DelayReport, RunningDelays } from '../report/delay-host.ts';
 import { Forwarder, transactionalIdOf } from './forwarder.ts';
@@ -112,7 +113,7 @@ class Delays implements RunningDelays {
       client: () =>
         (this.#client ??= new Client(world, {
           ...ownClient(),
-          clientId: 'delayed-delivery',
+          clientId: DELAYS_CLIENT_ID,
           enableMetricsPush: false,
         })),
     });

@@ -72,6 +72,8 @@ export class Forwarder {
   #failureCount = 0;
   #deliveredCount = 0;
   #refusedCount = 0;
+  /** The last one. By `untilMs`, all refused records have been tried again, or are cancelled. */
+  #refusal: { readonly error: string; readonly untilMs: number } | undefined;
 
   constructor(replica: Replica, parts: ForwarderParts) {
     const { clock, report } = parts.world;
@@ -95,6 +97,7 @@ export class Forwarder {
       behindMs: nowMs - (this.#behindSinceMs ?? nowMs),
       deliveredCount: this.#deliveredCount,
       refusedCount: this.#refusedCount,
+      refusal: this.#refusal?.error,
     };
   }
 
@@ -219,6 +222,7 @@ export class Forwarder {
     for (const delivery of refused) timeline.postpone(step, delivery, untilMs);
     if (!isAlone) return false;
     this.#refusedCount++;
+    if (failure instanceof BrokerError) this.#refusal = { error: failure.error, untilMs };
     this.#warn('a topic refuses a delayed record, which is tried again each minute', {
       reason: String(failure),
     });
@@ -255,8 +259,7 @@ export class Forwarder {
   async #rest(timeline: Timeline, hasWritten: boolean): Promise<void> {
     const { clock } = this.#parts.world;
     const nowMs = clock.nowMs();
-    if (nowMs - timeline.reachedMs > SLEEP_MS_MAX) this.#behindSinceMs ??= clock.monotonicMs();
-    else this.#behindSinceMs = undefined;
+    this.#noteProgress(timeline.reachedMs, nowMs);
     if (hasWritten && nowMs - timeline.reachedMs < STEP_PAUSE_MS)
       await pauseOn(clock, STEP_PAUSE_MS, this.#stopping.signal);
     const waitMs = timeline.nextMs - clock.nowMs();
@@ -267,6 +270,17 @@ export class Forwarder {
       timeline.reachedMs >= nowMs - SLEEP_MS_MAX;
     await this.#sleep(isIdle ? DELETE_EVERY_MS : Math.min(waitMs, SLEEP_MS_MAX));
     this.#behindSinceMs ??= clock.monotonicMs();
+  }
+
+  #noteProgress(reachedMs: number, nowMs: number): void {
+    if (this.#refusal !== undefined && reachedMs > this.#refusal.untilMs) this.#refusal = undefined;
+    const lagMs = nowMs - reachedMs;
+    const monotonicMs = this.#parts.world.clock.monotonicMs();
+    // Behind short transactions that overlap it never catches up, but is no later than they are long.
+    this.#behindSinceMs =
+      lagMs > SLEEP_MS_MAX
+        ? Math.max(this.#behindSinceMs ?? monotonicMs, monotonicMs - lagMs)
+        : undefined;
   }
 
   /** It ends early when the log has grown. */

@@ -53,6 +53,9 @@ const final: ReadonlySet<RefusalReason> = new Set([
   'read-only',
 ]);
 
+/** Of the producers with which brokers deliver delayed records. */
+export const DELAYS_CLIENT_ID = 'delayed-delivery';
+
 const KEPT_MS = 600_000;
 const RECENT_MAX = 100;
 
@@ -71,7 +74,8 @@ export class RefusedWrites {
   note(topic: string, clientId: string, refusal: Refusal): void {
     const reason = reasonOf(refusal);
     this.counts.set(reason, (this.counts.get(reason) ?? 0) + 1);
-    if (!final.has(reason)) return;
+    // A delayed record is not lost when it is refused, and its forwarder reports that itself.
+    if (!final.has(reason) || clientId === DELAYS_CLIENT_ID) return;
     const lastMs = this.#world.clock.monotonicMs();
     const key = `${reason} ${topic}`;
     const known = this.#recent.get(key);

@@ -1,10 +1,10 @@
 /** What a node knows of delayed delivery. Its code is loaded with the first staging topic. */
 import type { RecordInspector } from '@odradek/log';
-import { targetTopicOf } from '@odradek/wire/delays';
+import { ruleTopicOf, targetTopicOf } from '@odradek/wire/delays';
 import type { World } from '@odradek/world';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Metadata } from '../metadata/metadata.ts';
-import type { MetricFamily } from '../metrics/registry.ts';
+import type { MetricFamily, Sample } from '../metrics/registry.ts';
 import type { Replica } from '../replicas/replica.ts';
 import type { ReplicaSet } from '../replicas/replica-set.ts';
 
@@ -27,6 +27,8 @@ export interface DelayReport {
   readonly behindMs: number;
   readonly deliveredCount: number;
   readonly refusedCount: number;
+  /** The error with which the target has last refused a record that waits for its next try. */
+  readonly refusal: string | undefined;
 }
 
 export interface RunningDelays {
@@ -120,7 +122,31 @@ export class DelayHost {
         'Times that a topic has refused a delayed record, which goes on waiting.',
         sum('refusedCount'),
       ),
+      {
+        name: 'odradek_delayed_refusing',
+        type: 'gauge',
+        help: '1 while a delayed record waits for its next try, because its topic has refused it with `error`.',
+        samples: () => this.#refusals(),
+      },
+      {
+        name: 'odradek_delayed_paused',
+        type: 'gauge',
+        help: '1 for a topic whose staging topic has `delayed.delivery.enable=false`.',
+        samples: () =>
+          [...this.#topics]
+            .filter((name) => !this.#parts.config.topic(name).get('delayed.delivery.enable'))
+            .map((name) => ({ labels: { topic: ruleTopicOf(name) }, value: 1 })),
+      },
     ];
+  }
+
+  /** One for each topic, since several partitions mostly have the same error. */
+  #refusals(): Iterable<Sample> {
+    const samples = new Map<string, Sample>();
+    for (const { topic, refusal } of this.running?.reports ?? [])
+      if (refusal !== undefined)
+        samples.set(topic, { labels: { topic, error: refusal }, value: 1 });
+    return samples.values();
   }
 
   #note(topic: string): void {

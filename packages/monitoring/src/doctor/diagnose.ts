@@ -6,6 +6,7 @@ import { gaugesOf, type Patient, type Symptoms } from './check.ts';
 import { checkBrokers, checkDisks, checkQuorum, checkReplicas } from './cluster-checks.ts';
 import { checkConnect } from './connect-check.ts';
 import { checkDamage } from './damage-check.ts';
+import { checkDelays } from './delay-check.ts';
 import { type Finding, findingsOf } from './findings.ts';
 import { checkGroups } from './group-checks.ts';
 import { GroupWatch } from './group-watch.ts';
@@ -54,7 +55,13 @@ export interface Diagnosis {
 /** These rely on metadata that only an active controller keeps current. */
 const ofMetadata: ReadonlySet<string> = new Set(['brokers', 'replicas']);
 /** These leave out brokers that do not respond. */
-const ofEachBroker: ReadonlySet<string> = new Set(['disks', 'logs', 'nodes', 'tiered storage']);
+const ofEachBroker: ReadonlySet<string> = new Set([
+  'disks',
+  'logs',
+  'nodes',
+  'tiered storage',
+  'delayed delivery',
+]);
 /** Brokers leave out of these what a user may not describe, and do not say so. */
 const ofVisible: ReadonlySet<string> = new Set([
   'replicas',
@@ -139,6 +146,7 @@ function startChecks(
     throttles: checkThrottles(patient),
     nodes: gauges.then((all) => checkNodes(patient, all)),
     'tiered storage': gauges.then((all) => checkTier(patient, all)),
+    'delayed delivery': gauges.then((all) => checkDelays(patient, all)),
     links: checkLinks(patient),
     connectors: connect.then(async (found) =>
       withoutTables(found.symptoms, await tables.catch(() => undefined)),

@@ -42,14 +42,25 @@ export async function checkTransactions(patient: Patient): Promise<Symptoms> {
   const [hanging, stuck, long] = await Promise.all([
     checkHanging(patient, open),
     checkEnding(patient),
-    longTransactions(patient, open),
+    longTransactions(patient, open, OPEN_MS_MAX),
   ]);
   return { ...hanging, ...stuck, TransactionOpen: long };
+}
+
+/** Those that are open in a topic, and began at least `ageMs` ago. */
+export async function longTransactionsIn(
+  patient: Patient,
+  topic: string,
+  ageMs: number,
+): Promise<Affected[]> {
+  const led = patient.partitions.filter((each) => each.topic === topic && each.leader >= 0);
+  return longTransactions(patient, await openTransactions(patient, led), ageMs);
 }
 
 async function longTransactions(
   { admin, how, nowMs }: Patient,
   open: readonly OpenTransaction[],
+  ageMs: number,
 ): Promise<Affected[]> {
   if (open.length === 0) return [];
   const producerIds = [...new Set(open.map(({ producerId }) => producerId))];
@@ -57,7 +68,7 @@ async function longTransactions(
   const long: Affected[] = [];
   await forEach(listed, async ({ transactionalId: id }) => {
     const found = await admin.describeTransaction(id, how);
-    if (found?.state !== 'Ongoing' || nowMs - found.startMs < OPEN_MS_MAX) return;
+    if (found?.state !== 'Ongoing' || nowMs - found.startMs < ageMs) return;
     const since = new Date(found.startMs).toISOString();
     const where = found.partitions.slice(0, 3).map(nameOf).join(', ');
     long.push({ text: `${id}, begun at ${since}, in ${where}`, names: { ID: id } });
