@@ -9,6 +9,7 @@ import * as z from 'zod/mini';
 import type { Limits } from '../model/limits.ts';
 import { SqlError, type SqlState, sqlStates } from '../model/sql-error.ts';
 import { quotedText } from '../model/types.ts';
+import { withoutFailedCast } from '../postgres/functions/text.ts';
 import { Text } from './text.ts';
 
 const duckError = z.object({
@@ -149,7 +150,11 @@ export class Database implements Disposable {
       sqlStates.invalidStatement;
     if (code === sqlStates.outOfMemory) return outOfSpace(limits);
     const message = found.exception_message.replaceAll(directory, 'the spill directory').trim();
-    return new SqlError(code, message, text.originalIndex(Number(found.position)));
+    return new SqlError(
+      code,
+      withoutFailedCast(message),
+      text.originalIndex(Number(found.position)),
+    );
   }
 }
 

@@ -46,6 +46,9 @@ test('operators and casts have the answers of PostgreSQL', async () => {
 test('what has no such answer is an error, with its place', async () => {
   await assert.rejects(rows('SELECT 1.5::float8 / 0'), /Division by zero/);
   await assert.rejects(rows('SELECT 1.5 / 0'), /Division by zero/);
+  await assert.rejects(rows('SELECT concat(n, ARRAY[1]) FROM sales'), {
+    message: /^concat cannot write a list/,
+  });
   await assert.rejects(rows('SELECT 1e18 / 0.5'), /more than 18 digits/);
   for (const [statement, word, code] of [
     ["SELECT 1, now() AT TIME ZONE 'CET'", 'now', sqlStates.notSupported],
@@ -79,4 +82,11 @@ test('a view keeps its dialect, whoever reads it', async () => {
   assert.deepEqual(await rowsOf(session, 'SELECT max(half) / 2 FROM halves'), [[1.5]]);
   await untilRows(session, 'FROM means', [['7', '6', '0.75']]);
   await rows('DROP MATERIALIZED VIEW means');
+});
+
+test('a correlated subquery of a view may write its values as text', async () => {
+  await rows(`CREATE MATERIALIZED VIEW labels AS
+    SELECT n, (SELECT max(concat(to_json(r.n), r.cents > 6)) FROM sales r WHERE r.n > l.n) AS label FROM sales l`);
+  await untilRows(session, 'SELECT label FROM labels ORDER BY n', [['3f'], ['3f'], [null]]);
+  await rows('DROP MATERIALIZED VIEW labels');
 });

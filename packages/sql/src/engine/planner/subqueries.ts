@@ -54,7 +54,7 @@ export function correlatedJoin(builder: Builder, join: Correlated): Relation {
   if (tested) return tested;
   if (plain.left !== left)
     refuse(
-      'a subquery that refers to an outer list, and groups or joins its items',
+      'a subquery that refers to an outer list, and groups or joins its items, or one that refers to outer rows and has a function that may raise an error',
       'Write FROM t, unnest(t.items), or a join.',
     );
   const input = builder.project(left, references);

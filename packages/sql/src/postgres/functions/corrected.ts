@@ -6,7 +6,7 @@ import { SqlError, sqlStates } from '../../model/sql-error.ts';
 import { quotedText } from '../../model/types.ts';
 import { type Call, type Definition, integerOf, parametersOf } from './calls.ts';
 import { replacing, splitting } from './regular-expressions.ts';
-import { DUCKDB_ADVICE, failure, isText, textOf } from './text.ts';
+import { DUCKDB_ADVICE, failure, isText, textFailure, textOf } from './text.ts';
 
 const typeNames = {
   VARCHAR: 'text',
@@ -215,12 +215,12 @@ function nestedJson({ name }: Call, value = 'a1'): string {
     `regexp_replace(${text}, '"(${escape}|[^"])*"', '', 'g')`;
   const [type, json] = [unquoted(`typeof(${value})`, '""'), `to_json(${value})::VARCHAR`];
   const times = `regexp_replace(replace(${json}, ' ', 'T'), '(:[\\d.]+[+-]\\d\\d)"', '\\1:00"', 'g')`;
-  const refusal = failure(
+  const refusal = textFailure(
     `${name} cannot write a row without names, or nested times, intervals, bytes or NaN, as PostgreSQL does. Name the fields, and apply to_json to each such value first. ${DUCKDB_ADVICE}`,
   );
   return `CASE WHEN regexp_full_match(typeof(${value}), '${time}(\\[\\d*\\])+') THEN ${times}::JSON
-    WHEN regexp_matches(${type}, '\\b(${time}|INTERVAL|BLOB)[\\[,)]|TUPLE\\(') THEN ${refusal}
-    WHEN regexp_matches(${type}, 'DOUBLE|FLOAT') AND regexp_matches(${unquoted(json, '\\\\.')}, 'NaN|Infinity') THEN ${refusal}
+    WHEN regexp_matches(${type}, '\\b(${time}|INTERVAL|BLOB)[\\[,)]|TUPLE\\(') THEN ${refusal}::JSON
+    WHEN regexp_matches(${type}, 'DOUBLE|FLOAT') AND regexp_matches(${unquoted(json, '\\\\.')}, 'NaN|Infinity') THEN ${refusal}::JSON
     ELSE to_json(${value}) END`;
 }
 

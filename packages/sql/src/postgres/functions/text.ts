@@ -7,12 +7,26 @@ import type { Call } from './calls.ts';
 /** Their results need no conversion. That also keeps nested macros from growing exponentially. */
 const textFunctions = /^(concat|concat_ws|format|to_char|upper|lower|substr|substring|replace)$/i;
 const WIDTH_MAX = 10_000;
+const failedCast = /^Could not convert string '(\w+ cannot write .+)' to INT32$/;
 
 export const DUCKDB_ADVICE = "SET dialect = duckdb gives DuckDB's answer.";
 
 /** An expression that fails when it is computed. */
 export function failure(message: string): string {
   return `error(${quotedText(message)})`;
+}
+
+/**
+ * The same in the place of a text. With `error()`, DuckDB would plan a correlated subquery as if each row
+ * gave another result, even if the types rule the error out, and a view cannot have that plan.
+ */
+export function textFailure(message: string): string {
+  return `${quotedText(message)}::INTEGER::VARCHAR`;
+}
+
+/** DuckDB's message, without what it has put around that of `textFailure`. */
+export function withoutFailedCast(message: string): string {
+  return failedCast.exec(message)?.[1] ?? message;
 }
 
 export function isText(call: Call, index: number): boolean {
@@ -39,7 +53,7 @@ export function textOf(call: Call, index: number): string {
     WHEN typeof(${value}) = 'INTERVAL' THEN ${intervalText(value)}
     WHEN typeof(${value}) = '${typeText(numericType)}' THEN ${numericText(value)}
     WHEN typeof(${value}) = 'BLOB' OR ends_with(typeof(${value}), ']')
-      THEN ${failure(`${call.name} cannot write a list or bytes as PostgreSQL does. Use array_to_string, list_concat or encode.`)}
+      THEN ${textFailure(`${call.name} cannot write a list or bytes as PostgreSQL does. Use array_to_string, list_concat or encode.`)}
     ELSE ${text} END`;
 }
 
