@@ -8,6 +8,8 @@
  */
 import hooks from 'node:async_hooks';
 import { flushCompileCache } from 'node:module';
+// oxlint-disable-next-line import/no-unassigned-import -- it replaces `fork`
+import './bundled-children.ts';
 // oxlint-disable-next-line import/no-unassigned-import -- it configures fast-check
 import './property-seed.ts';
 
