@@ -7,6 +7,8 @@ import type { ViewState, ViewStatus } from '../model/view-status.ts';
 import { rowsOf } from './test-cluster.ts';
 
 const patience = { timeoutMs: 60_000, pauseMs: 200 };
+/** For a wait that repeats a query: each opens a new DuckDB, so short pauses keep a core busy. */
+export const queryPause = { pauseMs: 1000 };
 
 /** Without them, each start of a view takes seconds. */
 export const quickGroups = {
@@ -16,7 +18,10 @@ export const quickGroups = {
 };
 
 export function untilRows(session: Session, query: string, rows: readonly (readonly Cell[])[]) {
-  return eventually(async () => assert.deepEqual(await rowsOf(session, query), rows), patience);
+  return eventually(async () => assert.deepEqual(await rowsOf(session, query), rows), {
+    ...patience,
+    ...queryPause,
+  });
 }
 
 export function untilState(session: Session, name: string, state: ViewState): Promise<ViewStatus> {

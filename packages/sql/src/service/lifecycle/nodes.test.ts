@@ -17,7 +17,7 @@ import { isLongRun } from '@odradek/world/testing/run-length';
 import { SqlClient } from '../../client/sql-client.ts';
 import type { ViewStatus } from '../../model/view-status.ts';
 import { resultOf, testLimits } from '../../testing/test-cluster.ts';
-import { quickGroups, untilRows, untilState } from '../../testing/views.ts';
+import { queryPause, quickGroups, untilRows, untilState } from '../../testing/views.ts';
 import { SqlService } from '../service.ts';
 
 const folder = mkdtempSync(join(tmpdir(), 'odradek-views-test-'));
@@ -156,10 +156,12 @@ test('three nodes share a view, answer lookups for each other, and take over', a
     eventually(async () => {
       const { rows, recordCount } = await resultOf(observer, byKeys);
       assert.deepEqual([rows, recordCount], [countsOf(n), 0]);
-    });
+    }, queryPause);
   await untilLookedUp(1);
-  await eventually(async () =>
-    assert.match(JSON.stringify(await sql.query(`EXPLAIN ${byKeys}`)), /looks up 6 keys/),
+  await eventually(
+    async () =>
+      assert.match(JSON.stringify(await sql.query(`EXPLAIN ${byKeys}`)), /looks up 6 keys/),
+    queryPause,
   );
 
   await first.stop();
@@ -184,9 +186,7 @@ test('a node without a worker leaves its views to a separate service', async () 
   const sql = new SqlClient({ url: node.sqlUrl });
   await sql.query(CREATE);
   const states = async () => (await sql.query('SHOW VIEWS')).map(({ state, lag }) => [state, lag]);
-  await eventually(async () => assert.deepEqual(await states(), [['waiting', 6n]]), {
-    pauseMs: 500,
-  });
+  await eventually(async () => assert.deepEqual(await states(), [['waiting', 6n]]), queryPause);
   await using _separate = await startStandaloneSql(
     { listeners: 'http://127.0.0.1:0' },
     { client: { bootstrapServers }, registry: { url } },
@@ -197,6 +197,6 @@ test('a node without a worker leaves its views to a separate service', async () 
       JSON.stringify(await sql.query('EXPLAIN FROM counts WHERE k = 2')),
       /looks up 1 key/,
     );
-  });
+  }, queryPause);
   assert.equal(new Set(processesOf('view-process')).difference(earlier).size, 1);
 });

@@ -10,7 +10,7 @@ import { SqlClient } from '../../client/sql-client.ts';
 import { sqlStates } from '../../model/sql-error.ts';
 import type { ViewStatus } from '../../model/view-status.ts';
 import { jsonRecords, testCluster } from '../../testing/test-cluster.ts';
-import { quickGroups } from '../../testing/views.ts';
+import { queryPause, quickGroups } from '../../testing/views.ts';
 
 const [plain = '', sasl = ''] = (await freePorts(2)).map((port) => `127.0.0.1:${port}`);
 const cluster = await testCluster({
@@ -42,13 +42,10 @@ const [ann, bob, root] = [sqlOf('ann'), sqlOf('bob'), sqlOf('root')];
 const run = async (sql: SqlClient, statement: string) =>
   Array.fromAsync((await sql.run(statement)).batches);
 const untilShown = (name: string, pattern: RegExp) =>
-  eventually(
-    async () => {
-      const shown = (await root.query<ViewStatus>('SHOW VIEWS')).find((row) => row.name === name);
-      assert.match(`${shown?.owner} ${shown?.state} ${shown?.error}`, pattern);
-    },
-    { pauseMs: 200 },
-  );
+  eventually(async () => {
+    const shown = (await root.query<ViewStatus>('SHOW VIEWS')).find((row) => row.name === name);
+    assert.match(`${shown?.owner} ${shown?.state} ${shown?.error}`, pattern);
+  }, queryPause);
 const CREATE = 'CREATE MATERIALIZED VIEW counts AS SELECT k, count(*) AS n FROM events GROUP BY k';
 const denied = { code: sqlStates.notPermitted };
 
@@ -61,8 +58,9 @@ test('creating a view takes the rights of its user', async () => {
   await assert.rejects(run(ann, CREATE), /Write on the topic counts/);
   await allow('ann', 'write', 'counts');
   await run(ann, CREATE);
-  await eventually(async () =>
-    assert.deepEqual(await ann.query('FROM counts'), [{ k: 1n, n: 1n }]),
+  await eventually(
+    async () => assert.deepEqual(await ann.query('FROM counts'), [{ k: 1n, n: 1n }]),
+    queryPause,
   );
   await untilShown('counts', /^ann running null/);
   const stored = await root.query(`SELECT decode(_value) AS text FROM raw("_sql-catalog")`);
@@ -100,7 +98,10 @@ test('INSERT takes the rights of its user, on the topic and for a transaction', 
 
 test('a worker reads schemas without a login, and a super user needs no ACL', async () => {
   await run(root, 'CREATE MATERIALIZED VIEW total AS SELECT sum(n) AS n FROM counts');
-  await eventually(async () => assert.deepEqual(await root.query('FROM total'), [{ n: 1n }]));
+  await eventually(
+    async () => assert.deepEqual(await root.query('FROM total'), [{ n: 1n }]),
+    queryPause,
+  );
   await run(root, 'DROP MATERIALIZED VIEW total');
 });
 
