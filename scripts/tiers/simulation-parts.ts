@@ -6,6 +6,8 @@ const PROOF_SEED_COUNT = 1000;
 const VIEWS_SEED_COUNT = 100;
 
 const inClusters = (workload: string): string[] => ['--nodes', 'any', '--workload', workload];
+const sitePairs = ['--workload', 'site-pairs', '--fault-ms', '10000'];
+const sickNode = ['--workload', 'sick-node'];
 
 const proofFlags: Readonly<Record<string, readonly string[]>> = {
   node: [],
@@ -22,23 +24,17 @@ const proofFlags: Readonly<Record<string, readonly string[]>> = {
   jobs: inClusters('jobs'),
   sites: [...inClusters('site-pairs'), '--fault-ms', '10000'],
   'sized-disks': ['--workload', 'sized-disks'],
-  'sick-node': ['--workload', 'sick-node'],
+  'sick-node': sickNode,
 };
 
 export const simulationParts: readonly Part[] = [
   simulation('first-seeds', seeds(1, 4)),
   // With a seed for each workload.
   simulation('past-failures', ['--found', '--once']),
-  simulation('first-links', [...inClusters('cluster-links'), ...seeds(1, 2), '--once']),
-  simulation('first-sites', [
-    '--workload',
-    'site-pairs',
-    '--fault-ms',
-    '10000',
-    ...seeds(1, 2),
-    '--once',
-  ]),
-  simulation('first-sicknesses', ['--workload', 'sick-node', ...seeds(1, 12), '--once']),
+  // Seed 1 takes longer.
+  simulation('first-links', [...inClusters('cluster-links'), ...seeds(2, 2), '--once']),
+  simulation('first-sites', [...sitePairs, ...seeds(1, 1), '--once']),
+  simulation('first-sicknesses', [...sickNode, ...seeds(1, 4), '--once']),
 ];
 
 export function simulationProofs(seed: number): Part[] {
@@ -48,6 +44,8 @@ export function simulationProofs(seed: number): Part[] {
     // The 48 fixed seeds and the past failures run twice, and both runs must be the same.
     simulation('fixed-seeds', []),
     simulation('fixed-links', [...inClusters('cluster-links'), ...seeds(1, 8)]),
+    simulation('fixed-sites', [...sitePairs, ...seeds(1, 2), '--once']),
+    simulation('fixed-sicknesses', [...sickNode, ...seeds(1, 12), '--once']),
     ...Object.entries(proofFlags).map(([name, flags]) => simulation(name, [...many, ...flags])),
     simulation('views', [...few, ...inClusters('sql-views')]),
     simulation('views-sick', [...few, '--nodes', '3', '--workload', 'sql-views-sick']),

@@ -1,7 +1,9 @@
 /** Whatever a query's conditions let the engine leave out, the answer is that of DuckDB on a table of all records. */
+
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { DuckDBInstance } from '@duckdb/node-api';
+import { isLongRun } from '@odradek/world/testing/run-length';
 import fc from 'fast-check';
 import { jsonRecords, resultOf, rowsOf, testCluster } from '../testing/test-cluster.ts';
 
@@ -105,7 +107,7 @@ test('conditions never change the answer', async () => {
       const expected = (await oracle.runAndReadAll(shape(a, b))).getRowsJson();
       assert.deepEqual(sorted(await rowsOf(session, shape(a, b))), sorted(expected));
     }),
-    { seed, numRuns: Number(process.env['ODRADEK_RUNS'] ?? 60) },
+    { seed, numRuns: Number(process.env['ODRADEK_RUNS'] ?? (isLongRun ? 60 : 20)) },
   );
   instance.closeSync();
 });

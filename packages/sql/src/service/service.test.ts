@@ -1,4 +1,5 @@
 /** A query has the rights of its user and no others, and harms no other query. */
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
@@ -7,6 +8,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { eventually } from '@odradek/world/testing';
 import { freePorts } from '@odradek/world/testing/free-ports';
+import { isLongRun } from '@odradek/world/testing/run-length';
 import { HIDDEN } from '../catalog/masks.ts';
 import { sqlStates } from '../model/sql-error.ts';
 import { jsonRecords, rowsOf, testCluster, testLimits } from '../testing/test-cluster.ts';
@@ -217,7 +219,8 @@ test('a masked field cannot be read, searched for, or seen in an error', async (
 });
 
 test('a query that is too slow, too large or crashes harms no other', async () => {
-  const limits = { ...testLimits, memoryBytesMax: 64 * 2 ** 20, spillBytesMax: 400 * 2 ** 20 };
+  const [fittingCount, spillMib] = isLongRun ? [8_000_000, 400] : [4_000_000, 200];
+  const limits = { ...testLimits, memoryBytesMax: 64 * 2 ** 20, spillBytesMax: spillMib * 2 ** 20 };
   const session = await cluster.sessionWith({ limits, spillDirectory: folder });
   const waiting = await session.run('FROM range(100000)');
   await assert.rejects(rowsOf(session, ENDLESS, { timeoutMs: 300 }), /time limit of 0.3 seconds/);
@@ -233,10 +236,10 @@ test('a query that is too slow, too large or crashes harms no other', async () =
   );
   await assert.rejects(crashing, /ended with SIGKILL/);
 
-  const sorted = (count: string) =>
+  const sorted = (count: number) =>
     `SELECT max(r) FROM (SELECT row_number() OVER (ORDER BY hash(i)) r FROM range(${count}) t(i))`;
-  assert.deepEqual(await rowsOf(session, sorted('8_000_000')), [['8000000']]);
-  await assert.rejects(rowsOf(session, sorted('80_000_000')), {
+  assert.deepEqual(await rowsOf(session, sorted(fittingCount)), [[`${fittingCount}`]]);
+  await assert.rejects(rowsOf(session, sorted(10 * fittingCount)), {
     code: sqlStates.outOfMemory,
     message: /sql.query.spill.bytes/,
   });

@@ -18,7 +18,7 @@ import { randomRecords, type TestRecord, TIME_INDEX } from './testing/random-rec
 import { END_MS, SimulatedView } from './testing/simulated-view.ts';
 
 const firstSeed = Number(process.env['ODRADEK_SEED'] ?? 1);
-const SHORT_CASE_COUNT = 80;
+const SHORT_CASE_COUNT = 30;
 const caseCount = Number(process.env['ODRADEK_VIEW_CASES'] ?? (isLongRun ? 200 : SHORT_CASE_COUNT));
 
 test(`${caseCount} random views equal their queries`, async (t) => {

@@ -3,6 +3,7 @@
  * `ODRADEK_VIEW_ROUNDS` asks for more rounds, with more views.
  */
 // Runs in a process of its own, since it counts and kills the children of its process.
+
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, rmSync } from 'node:fs';
@@ -11,6 +12,7 @@ import { join } from 'node:path';
 import test from 'node:test';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { eventually, until } from '@odradek/world/testing';
+import { isLongRun } from '@odradek/world/testing/run-length';
 import type { Session } from '../model/session.ts';
 import { SqlError } from '../model/sql-error.ts';
 import { type Cell, columnsText } from '../model/types.ts';
@@ -37,11 +39,12 @@ interface View extends TestQuery {
   readonly columns: string;
 }
 
-const FAULTS_PER_ROUND = 4;
+const FAULTS_PER_ROUND = isLongRun ? 4 : 2;
 const RECORD_COUNT = 120;
 const firstSeed = Number(process.env['ODRADEK_SEED'] ?? 1);
 const roundCount = Number(process.env['ODRADEK_VIEW_ROUNDS'] ?? 1);
-const viewCount = roundCount > 1 ? 20 : 8;
+const singleRoundViewCount = isLongRun ? 8 : 4;
+const viewCount = roundCount > 1 ? 20 : singleRoundViewCount;
 
 for (let seed = firstSeed; seed < firstSeed + roundCount; seed++)
   test(`${viewCount} views survive kills and rebalances, from seed ${seed}`, () =>
@@ -81,7 +84,8 @@ async function round(dice: Dice): Promise<void> {
     const sending = send(cluster, records.slice(fault * partSize, (fault + 1) * partSize));
     await sleep(dice.below(600));
     const index = dice.below(workers.length);
-    if (dice.oneIn(3)) {
+    // A short run has one fault of each kind.
+    if (isLongRun ? dice.oneIn(3) : fault === 1) {
       await workers[index]?.stop();
       if (dice.oneIn(2)) rmSync(join(folder, `${index}`), { recursive: true });
       workers[index] = start(index);
