@@ -56,8 +56,10 @@ export class Oracle implements Disposable {
       await using transaction = await this.#begin(timeZone);
       return await use(transaction.database);
     } catch (error) {
-      if (!String(error).includes('Failed to bind column reference')) throw error;
-      // DuckDB's optimizer loses a column of some rare queries, such as that of seed 2922.
+      // DuckDB's optimizer loses a column of some rare queries, such as that of seed 2922. A translated
+      // query is then bound again, which hides that error behind the aborted transaction of this class.
+      if (!/Failed to bind column reference|transaction is aborted/.test(String(error)))
+        throw error;
       using database = await Database.open();
       await database.run('PRAGMA disable_optimizer');
       await database.restrict({ directory: tmpdir(), timeZone, limits: testLimits });
