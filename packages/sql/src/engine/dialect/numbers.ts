@@ -3,7 +3,7 @@ import { numericType } from '../../model/types.ts';
 import { failure } from '../../postgres/functions/text.ts';
 import { bitCountOf } from '../../views/expressions/integers.ts';
 import { binary, type Context, forNames, type OperandType, type Rules, unary } from './rule.ts';
-import { movedTime } from './times.ts';
+import { meanInterval, movedTime } from './times.ts';
 import { call, type Node, operandsOf, renamed, textConstant, withOperands } from './tree.ts';
 
 type Family = 'integer' | 'numeric' | 'real' | 'double' | 'untyped' | 'other';
@@ -53,6 +53,7 @@ export const numberRules: Rules = {
   }),
   avg: unary((node, value, context) => {
     const type = context.typeOf(value);
+    if (type?.kind === 'interval') return meanInterval(node, value, context);
     if (!isExact(familyOf(type))) return undefined;
     const template = `numeric_quotient(a1::DECIMAL(38, ${scaleOf(type)}), a2::DECIMAL(38, 0))`;
     return context.sql(template, renamed(node, 'sum'), renamed(node, 'count'));

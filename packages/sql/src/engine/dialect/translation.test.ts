@@ -35,6 +35,8 @@ test('operators and casts have the answers of PostgreSQL', async () => {
     '(ARRAY[1, 2])[-1]': null,
     '(1, NULL) > (1, 2)': null,
     'corr(1, 2) OVER ()': null,
+    "SELECT avg(i::interval) FROM unnest(ARRAY['13 months 47 days -33:39:53.5', '0s', '0s', '0s', '0s', '0s']) t(i)":
+      '2 mons 12 days 14:23:21.083333',
     '1 <> ALL(NULL::int[])': null,
     "'{\"a\":{\"b\":1}}'::json->'a'->>'b' = '1'": 'true',
   };
