@@ -3,10 +3,11 @@
  * their replica changes or the client names them. So a fetch costs what has changed.
  *
  * Replicas do not announce everything: not ACLs, log start offsets or preferred replicas. And a leader
- * must see that an idle follower still fetches. So all partitions are looked at after each change of
- * the metadata, and several times a second.
+ * must see that an idle follower still fetches. So all partitions are looked at from time to time,
+ * as `look-schedule.ts` says.
  */
 import type { FetchWait } from './fetch-wait.ts';
+import { LookSchedule } from './look-schedule.ts';
 import type { ReadableListener, Replica } from './replica.ts';
 
 /** What a client fetches of one partition, and what the last response said about it. */
@@ -33,7 +34,14 @@ interface Waiting {
   onActive(partition: FetchPartition): void;
 }
 
-const LOOK_AT_ALL_MS = 250;
+interface SessionOptions {
+  readonly usesTopicIds: boolean;
+  readonly privileged: boolean;
+  readonly nowMs: number;
+  /** [replica.lag.time.max.ms] */
+  readonly lagMsMax: number;
+}
+
 /** After so many changes without a request, the client has probably gone. */
 const UNSEEN_CHANGES_MAX = 100;
 
@@ -81,10 +89,10 @@ export class FetchSession {
   readonly #entries = new Map<FetchPartition, Entry>();
   #active: Entry[] = [];
   #lastRank = 0;
-  #lookedMs = Number.NEGATIVE_INFINITY;
-  #lookedOffset = -1;
+  readonly #looks: LookSchedule;
 
-  constructor(id: number, options: { usesTopicIds: boolean; privileged: boolean; nowMs: number }) {
+  constructor(id: number, options: SessionOptions) {
+    this.#looks = new LookSchedule(options.lagMsMax);
     this.id = id;
     this.usesTopicIds = options.usesTopicIds;
     this.privileged = options.privileged;
@@ -127,11 +135,7 @@ export class FetchSession {
 
   /** The partitions that a request must look at. */
   due(nowMs: number, metadataOffset: number): FetchPartition[] {
-    const isAll = this.#isLongAgo(nowMs) || metadataOffset !== this.#lookedOffset;
-    if (isAll) {
-      this.#lookedMs = nowMs;
-      this.#lookedOffset = metadataOffset;
-    }
+    const isAll = this.#looks.takeLookAtAll(this.size, nowMs, metadataOffset);
     for (const entry of this.#active) entry.isListed = !entry.isIdle;
     this.#active = this.#active.filter(({ isListed }) => isListed);
     const entries = isAll ? [...this.#entries.values()] : this.#active;
@@ -159,7 +163,7 @@ export class FetchSession {
 
   /** After a long wait. DeleteRecords ends only when followers have the new log start offset. */
   activateMovedStarts(nowMs: number): void {
-    if (!this.#isLongAgo(nowMs)) return;
+    if (!this.#looks.takeLookAtStarts(nowMs)) return;
     for (const entry of this.#entries.values()) {
       const { isIdle, replica, wanted } = entry;
       if (isIdle && replica !== undefined && replica.logStartOffset !== wanted.knownLogStartOffset)
@@ -176,10 +180,6 @@ export class FetchSession {
   close(): void {
     for (const entry of this.#entries.values()) entry.stopListening();
     this.waiting?.wait.finish();
-  }
-
-  #isLongAgo(nowMs: number): boolean {
-    return nowMs - this.#lookedMs >= LOOK_AT_ALL_MS;
   }
 
   #topicOf({ topic, topicId }: FetchPartitionName): string {

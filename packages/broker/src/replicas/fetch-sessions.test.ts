@@ -53,7 +53,7 @@ function opened(sessions: FetchSessions, nowMs = 0): number {
 
 suite('fetch sessions', () => {
   test('remember partitions, take changes, and leave out what is forgotten', () => {
-    const sessions = new FetchSessions(counting(), 10);
+    const sessions = new FetchSessions(counting(), 10, 30_000);
     const sessionId = opened(sessions);
     const changed = [partition(1, 50), partition(2)];
     const forgotten = [partition(0)];
@@ -73,7 +73,7 @@ suite('fetch sessions', () => {
   });
 
   test('refuse an epoch that is not the next one, and an id that is not known', () => {
-    const sessions = new FetchSessions(counting(), 10);
+    const sessions = new FetchSessions(counting(), 10, 30_000);
     const sessionId = opened(sessions);
     const wrong = sessions.scope(request({ sessionId, sessionEpoch: 2 }));
     assert.equal(wrong.errorCode, errorCode.INVALID_FETCH_SESSION_EPOCH);
@@ -82,14 +82,14 @@ suite('fetch sessions', () => {
   });
 
   test('do not change between names and ids of topics', () => {
-    const sessions = new FetchSessions(counting(), 10);
+    const sessions = new FetchSessions(counting(), 10, 30_000);
     const sessionId = opened(sessions);
     const scope = sessions.scope(request({ sessionId, sessionEpoch: 1, usesTopicIds: true }));
     assert.equal(scope.errorCode, errorCode.FETCH_SESSION_TOPIC_ID_ERROR);
   });
 
   test('end with their last partition, and when the client says so', () => {
-    const sessions = new FetchSessions(counting(), 10);
+    const sessions = new FetchSessions(counting(), 10, 30_000);
     const first = opened(sessions);
     const forgotten = [partition(0), partition(1)];
     sessions.scope(request({ sessionId: first, sessionEpoch: 1, forgotten }));
@@ -99,7 +99,7 @@ suite('fetch sessions', () => {
   });
 
   test('end when they have been idle for long, also while there is room', () => {
-    const sessions = new FetchSessions(counting(), 10);
+    const sessions = new FetchSessions(counting(), 10, 30_000);
     const [sessionId] = [opened(sessions), opened(sessions)];
     sessions.scope(request({ sessionId, sessionEpoch: 1, nowMs: 500_000 }));
     sessions.removeIdle(600_000, 600_000);
@@ -110,7 +110,7 @@ suite('fetch sessions', () => {
   });
 
   test('are bounded: a new one waits until the oldest has been unused for long', () => {
-    const sessions = new FetchSessions(counting(), 1);
+    const sessions = new FetchSessions(counting(), 1, 30_000);
     opened(sessions);
     const early = sessions.scope(request({ partitions: [partition(0)], nowMs: 60_000 }));
     assert.ok('session' in early && early.session === undefined, 'answered without a session');

@@ -41,10 +41,13 @@ const USE_NOTED_EVERY_MS = 1000;
 export class FetchSessions {
   readonly #random: Random;
   readonly #sessionsMax: number;
+  readonly #lagMsMax: number;
   /** In the order of last use: the first is the longest unused. */
   readonly #sessions: Map<number, FetchSession> = new Map();
 
-  constructor(random: Random, sessionsMax: number) {
+  /** `lagMsMax` is [replica.lag.time.max.ms]. */
+  constructor(random: Random, sessionsMax: number, lagMsMax: number) {
+    this.#lagMsMax = lagMsMax;
     this.#random = random;
     this.#sessionsMax = sessionsMax;
   }
@@ -122,6 +125,7 @@ export class FetchSessions {
       usesTopicIds: request.usesTopicIds,
       privileged: request.fromFollower,
       nowMs: request.nowMs,
+      lagMsMax: this.#lagMsMax,
     });
     for (const partition of request.partitions) session.update(partition);
     this.#sessions.set(id, session);

@@ -150,6 +150,7 @@ export class ReplicaSet {
     this.fetchSessions = new FetchSessions(
       world.random,
       parts.config.get('max.incremental.fetch.session.cache.slots'),
+      parts.config.get('replica.lag.time.max.ms'),
     );
     this.#assignments = new ReplicaAssignments(world, {
       ...parts,

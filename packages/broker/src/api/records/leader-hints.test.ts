@@ -27,7 +27,7 @@ function setUp() {
     byName: () => undefined,
     byId: () => undefined,
     traffic: new TopicTrafficTable(),
-    fetchSessions: new FetchSessions({} as never, 0),
+    fetchSessions: new FetchSessions({} as never, 0, 30_000),
   };
   const broker = {
     health: { standing: 'member' },
