@@ -29,8 +29,6 @@ import { WriteStalls } from './write-stalls.ts';
 const FILE_MODE = 0o644;
 const PRIVATE_FILE_MODE = 0o600;
 const DIRECTORY_MODE = 0o755;
-/** The error for a missing file costs several times as much as the call, and each new partition would get three. */
-const WITHOUT_ERROR = { throwIfNoEntry: false } as const;
 
 /**
  * Up to here a transfer is done at once; above, by the thread pool. Handing one over costs the
@@ -77,7 +75,8 @@ export class NodeDisk implements Disk {
   }
 
   status(path: string): FileStatus | undefined {
-    const stats = orNothing('status', path, () => fs.statSync(path, WITHOUT_ERROR));
+    // The error for a missing file would cost several times as much as the call.
+    const stats = orNothing('status', path, () => fs.statSync(path, { throwIfNoEntry: false }));
     if (stats === undefined) return undefined;
     return { type: typeOf(stats), size: stats.size, modifiedMs: Math.round(stats.mtimeMs) };
   }
@@ -154,7 +153,7 @@ export class NodeDisk implements Disk {
   }
 
   readFile(path: string): Uint8Array | undefined {
-    return orNothing('read', path, () => fs.statSync(path, WITHOUT_ERROR) && fs.readFileSync(path));
+    return orNothing('read', path, () => fs.readFileSync(path));
   }
 
   replaceFile(path: string, content: Uint8Array, options: { durable?: boolean } = {}): void {
