@@ -16,6 +16,7 @@ import { manyPartitions } from './many-partitions.ts';
 import { starts } from './starts.ts';
 import { stops } from './stops.ts';
 import { throughput } from './throughput.ts';
+import { warmUp } from './warm-up.ts';
 
 export interface ClusterCase {
   readonly name: string;
@@ -28,6 +29,7 @@ const cases: readonly ClusterCase[] = [
   failover,
   frozen,
   stops,
+  warmUp,
   catchUp,
   manyPartitions,
   backgroundCheck,
