@@ -191,7 +191,8 @@ export const tasks: Record<string, (visitor: Visitor, client: Client) => Promise
       await visitor.act('Abort checkout', {}, 'Abort');
       await visitor.sees('No open transactions');
     });
-    await assert.rejects(running, /fenced|epoch/i);
+    // Fencing first aborts, and then raises the epoch again. A commit in between gets INVALID_TXN_STATE.
+    await assert.rejects(running, /fenced|epoch|INVALID_TXN_STATE/i);
   },
 
   async 'sets a quota'(visitor) {
