@@ -153,6 +153,8 @@ test('a Streams application counts only the records that have survived', async (
 });
 
 test('a consumer that has fetched lost records ahead still returns those before them', async () => {
+  // Until it has heard from the new site, it cannot know that they are lost. Only there is the lag 5.
+  await until(() => assert.equal(slow.lag({ topic: 'rows', partition: 0 }), 5));
   const keys: string[] = [];
   for await (const { key } of slow) if (keys.push(String(key)) === 4) break;
   assert.deepEqual(keys, ['b', 'b', 'c', 'd']);
@@ -171,6 +173,8 @@ test('a producer of the lost site is fenced, also if it only commits offsets', a
     filter.sendOffsets(offsets, { groupId: 'filter' }),
     /INVALID_PRODUCER_EPOCH/,
   );
+  // Closing aborts the transaction, which the new site may refuse as well.
+  await filter.close().catch((error: unknown) => assert.match(String(error), /ID_MAPPING/));
 });
 
 test('a source confirms nothing that the standby lacks, and sends it again', async () => {
