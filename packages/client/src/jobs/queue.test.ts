@@ -114,6 +114,7 @@ scene('callers that retry the same failed jobs at once add each of them once', a
   // The second round shows that a job which fails again can be retried again at once.
   for (const round of [1, 2, 3]) {
     await until(async () => runs.length >= 20 * round && (await failed()).length === 20);
+    // Simulated time, in which a duplicate would arrive.
     await sleep(5000);
     assert.equal(runs.length, 20 * round);
     assert.equal(new Set(runs.slice(-20)).size, 20);

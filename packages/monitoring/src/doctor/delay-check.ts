@@ -8,7 +8,7 @@ import { longTransactionsIn } from './transaction-check.ts';
 
 const PREFIX = 'odradek_delayed_';
 
-/** `undefined` if no broker tells of delayed delivery. */
+/** `undefined` if no broker has metrics of delayed delivery. */
 export async function checkDelays(
   patient: Patient,
   gauges: readonly BrokerGauge[],
