@@ -33,6 +33,7 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
     (await import('./docs/record-types.ts')).recordTypesPage(),
   'docs/reference/kips.md': async () => (await import('./docs/kips.ts')).kipsPage(),
   'docs/internals/layers.md': async () => (await import('./docs/layers.ts')).layersPage(),
+  'docs/reference/not-done.md': async () => (await import('./docs/limits.ts')).limitsPage(),
   'docs/reference/metrics.md': async () => (await import('./docs/metrics.ts')).metricsPage(),
   'docs/reference/settings.md': async () => (await import('./docs/settings.ts')).settingsPage(),
   ...Object.fromEntries(
