@@ -10,6 +10,7 @@ class Place implements AuditOutlet {
   readonly name = 'place';
   readonly written: string[] = [];
   failsWith: string | undefined;
+  failureMsUsual = 0;
   atOnceMax = Number.POSITIVE_INFINITY;
   isClosed = false;
   #held: PromiseWithResolvers<void> | undefined;
@@ -102,6 +103,24 @@ suite('the queue of the audit log', () => {
     await pass(1000);
     assert.deepEqual(place.written, ['a', 'b']);
     assert.equal(queue.dropped, 0);
+  });
+
+  test('logs no failure that is as short as a change of leaders, but a longer one', async () => {
+    const { world, place, queue, pass } = stage();
+    place.failureMsUsual = 5000;
+    const failFor = async (seconds: number): Promise<void> => {
+      place.failsWith = 'NOT_LEADER_OR_FOLLOWER';
+      queue.add(line('a'));
+      for (let second = 0; second < seconds; second++) await pass(1000);
+      place.failsWith = undefined;
+      await pass(1000);
+    };
+    await failFor(4);
+    await failFor(4);
+    assert.deepEqual(world.complaints, []);
+    await failFor(8);
+    assert.deepEqual(world.complaints, ['cannot write the audit log']);
+    assert.deepEqual(place.written, ['a', 'a', 'a']);
   });
 
   test('writes the remaining lines when it stops', async () => {

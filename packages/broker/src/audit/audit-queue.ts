@@ -12,6 +12,8 @@ import type { AuditLine } from './audit-line.ts';
 export interface AuditOutlet {
   /** The name in metrics, such as `file`. */
   readonly name: string;
+  /** Failures that last for less time are routine, and are not logged. By default, all are logged. */
+  readonly failureMsUsual?: number;
   /** Writes at least one of the first lines and returns how many. Rejects if it can write none. */
   write(lines: readonly AuditLine[]): Promise<number>;
   close(): void | Promise<void>;
@@ -46,7 +48,7 @@ export class AuditQueue {
   #timer: Timer | undefined;
   #isWriting = false;
   #isStopping = false;
-  #isFailing = false;
+  #failing: { readonly sinceMs: number; isLogged: boolean } | undefined;
   /** The lines dropped since the last line about them. */
   #missing: { count: number; readonly sinceMs: number } | undefined;
   #warnedAtMs = Number.NEGATIVE_INFINITY;
@@ -151,16 +153,19 @@ export class AuditQueue {
       for (const { bytes } of this.#lines.splice(0, count)) this.queuedBytes -= bytes.length;
       this.written += count;
       this.#addMissingLine();
-      if (!this.#isFailing) continue;
-      this.#isFailing = false;
-      this.#world.report.info('writing the audit log works again', { place: this.name });
+      if (this.#failing?.isLogged === true)
+        this.#world.report.info('writing the audit log works again', { place: this.name });
+      this.#failing = undefined;
     }
   }
 
   #failed(error: unknown): void {
     this.failures++;
-    if (this.#isFailing) return;
-    this.#isFailing = true;
+    const nowMs = this.#world.clock.monotonicMs();
+    this.#failing ??= { sinceMs: nowMs, isLogged: false };
+    const isUsual = nowMs - this.#failing.sinceMs < (this.#outlet.failureMsUsual ?? 0);
+    if (this.#failing.isLogged || (isUsual && !this.#isStopping)) return;
+    this.#failing.isLogged = true;
     const reason = error instanceof Error ? error.message : String(error);
     this.#world.report.error('cannot write the audit log', { place: this.name, reason });
   }

@@ -19,6 +19,8 @@ const RECORD_OVERHEAD_MAX = 31;
 
 export class AuditTopic implements AuditOutlet {
   readonly name = 'topic';
+  /** While the topic is created, gains replicas or changes its leaders, a node may lead no partition. */
+  readonly failureMsUsual = 60_000;
   readonly #topic: InternalTopic;
   readonly #key: Buffer;
 
