@@ -2,7 +2,7 @@
 
 export interface Sample {
   readonly atMs: number;
-  /** A process, a thread, or the data directory. */
+  /** A process, a thread, or a part of the disks. */
   readonly source: string;
   readonly figures: Readonly<Record<string, number>>;
 }
@@ -28,6 +28,7 @@ const allowances: Readonly<Record<string, (earlier: number) => number>> = {
   descriptors: (earlier) => earlier * 1.1 + 5,
   files: (earlier) => earlier * 1.15,
   fileBytes: (earlier) => earlier * 1.15,
+  topicBytes: (earlier) => earlier * 1.15 + 100e3,
 };
 
 /** Compares medians, for each source that has samples in both parts. */

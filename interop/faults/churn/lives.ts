@@ -1,33 +1,18 @@
 /**
- * What comes and goes on a node. Each life has a new name, so whatever the node keeps for a name
- * adds up. A life deletes only what Kafka never expires, and leaves the rest to the node.
+ * What comes and goes in a cluster. Each life has a new name, so whatever a node keeps for a name
+ * adds up. A life deletes only what Kafka never expires, and leaves the rest to the nodes.
  */
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
-import { Client } from '@odradek/client';
-import { sendHttp } from '@odradek/world/node/http';
 import { eventually } from '@odradek/world/testing';
+import { clientOf, SHARED_TOPIC, type Site } from './site.ts';
+import { call, type Life, patience, readUntil } from './steps.ts';
 
-/** The node under test. */
-export interface Site {
-  readonly bootstrap: string;
-  readonly port: number;
-  /** For the files of connectors. */
-  readonly folder: string;
-  readonly urls: Readonly<Record<'registry' | 'connect' | 'console' | 'metrics', string>>;
-}
-
-type Life = (site: Site, name: string, turn: number) => Promise<void>;
-
-/** Lives write here too, so that its partitions meet ever new producers, groups and readers. */
-export const SHARED_TOPIC = 'shared';
 /** Enough to fill the registry's cache of 2,000 schemas in the first hour. */
 const VERSION_COUNT = 5;
-const STEP_MS_MAX = 120_000;
-const patience = { timeoutMs: STEP_MS_MAX };
 
 export const lives: Readonly<Record<string, Life>> = {
   classic: (site, name, turn) => readInGroup(site, name, turn, 'classic'),
@@ -40,10 +25,6 @@ export const lives: Readonly<Record<string, Life>> = {
   connector: runConnectors,
   console: browse,
 };
-
-export function clientOf({ bootstrap }: Site, clientId: string): Client {
-  return new Client({ bootstrapServers: bootstrap, clientId, logLevel: 'error' });
-}
 
 /** Every other member joins a group that is never empty for long enough to expire. */
 async function readInGroup(
@@ -180,34 +161,4 @@ async function browse({ urls }: Site, name: string): Promise<void> {
   await call('POST', `${api}/topic`, { topic: SHARED_TOPIC });
   await call('POST', `${api}/messages`, { topic: SHARED_TOPIC, text: name });
   for (const url of [urls.metrics, urls.connect]) await call('GET', `${url}/metrics`);
-}
-
-async function readUntil(
-  records: AsyncIterable<{ readonly value: Buffer | null }> & { close(): Promise<void> },
-  last: string,
-): Promise<void> {
-  const timer = setTimeout(() => void records.close(), STEP_MS_MAX);
-  try {
-    for await (const { value } of records) if (value?.toString() === last) return;
-    throw new Error(`the record ${last} did not arrive within ${STEP_MS_MAX} ms`);
-  } finally {
-    clearTimeout(timer);
-  }
-}
-
-/** Status 409 is how Connect asks for a request again after a rebalance. */
-async function call(method: string, url: string, json?: object): Promise<string> {
-  const request = {
-    method,
-    headers: { 'content-type': 'application/json' },
-    body: Buffer.from(JSON.stringify(json) ?? ''),
-    timeoutMs: STEP_MS_MAX,
-  };
-  const { status, body } = await eventually(async () => {
-    const response = await sendHttp(url, request);
-    assert.notEqual(response.status, 409, `${method} ${url}: ${response.body}`);
-    return response;
-  }, patience);
-  if (status >= 300) throw new Error(`${method} ${url}: status ${status}: ${body}`);
-  return body.toString();
 }

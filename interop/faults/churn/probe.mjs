@@ -1,4 +1,4 @@
-// Loaded into each process and thread of the node by NODE_OPTIONS, so that the node needs no hook.
+// Loaded into each process and thread of a node by NODE_OPTIONS, so that the node needs no hook.
 // It collects the garbage, and appends what is left to a file. Plain JavaScript, because TypeScript
 // would load the type stripper into what is measured.
 import { appendFileSync, readdirSync } from 'node:fs';
@@ -6,7 +6,7 @@ import { basename } from 'node:path';
 import { getHeapCodeStatistics } from 'node:v8';
 import { isMainThread, threadId } from 'node:worker_threads';
 
-const { CHURN_SAMPLES_FILE: file, CHURN_SAMPLE_MS: sampleMs } = process.env;
+const { CHURN_NODE_ID: nodeId, CHURN_SAMPLES_FILE: file, CHURN_SAMPLE_MS: sampleMs } = process.env;
 const name = isMainThread ? basename(process.argv[1]).replace(/\..*/, '') : `thread ${threadId}`;
 
 setInterval(() => {
@@ -22,6 +22,6 @@ setInterval(() => {
     figures.residentBytes = rss;
     figures.descriptors = readdirSync('/dev/fd').length;
   }
-  const sample = { atMs: Date.now(), source: `${name} of ${process.pid}`, figures };
+  const sample = { atMs: Date.now(), source: `node ${nodeId}, ${name} (${process.pid})`, figures };
   appendFileSync(file, `${JSON.stringify(sample)}\n`);
 }, Number(sampleMs)).unref();
