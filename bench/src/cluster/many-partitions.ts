@@ -1,17 +1,21 @@
 /**
- * Three nodes with 2,000 and with 20,000 partitions of three replicas (a tenth of that in a quick run):
- * what they cost when idle, a restart of each node in turn, and the failover of a node.
+ * Three nodes with 2,000 and with 20,000 partitions of three replicas (a tenth of that in a quick run, and
+ * fewer if the limit of open files requires it): what they cost when idle, a restart of each node in turn, and the failover of a node.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { Client, type Producer } from '@odradek/client';
 import { type NodeCluster, type NodeKind, startCluster } from '@odradek/interop';
+import { openFiles } from '@odradek/world/node';
 import type { BenchRun } from '../measuring/bench-run.ts';
 import { cpuSecondsOfAll, residentMb } from '../measuring/process-cost.ts';
 import type { ClusterCase } from './cluster.ts';
 import { noteOf } from './measured.ts';
 import { restart, whenSettled } from './restarting.ts';
 
-const PARTITION_COUNTS = [2000, 20_000];
+const PARTITION_COUNT = 20_000;
+const GROWTH = 10;
+/** Each replica has an open file. The rest of the limit is for connections, and for a node's reserve. */
+const OPEN_FILES_SHARE = 0.9;
 const QUICK_DIVISOR = 10;
 const PER_TOPIC = 200;
 const VICTIM = 3;
@@ -32,7 +36,11 @@ export const manyPartitions: ClusterCase = {
   name: 'wide',
   async run(run, kind) {
     const divisor = run.divisor < QUICK_DIVISOR ? 1 : QUICK_DIVISOR;
-    for (const count of PARTITION_COUNTS) await measure(run, kind, count / divisor);
+    const step = PER_TOPIC * GROWTH;
+    const fitting = ((openFiles()?.max ?? Infinity) * OPEN_FILES_SHARE) / step;
+    const large = Math.min(PARTITION_COUNT / divisor, Math.floor(fitting) * step);
+    if (large === 0) return run.skip('many partitions', 'raise the limit of open files');
+    for (const count of [large / GROWTH, large]) await measure(run, kind, count);
   },
 };
 
