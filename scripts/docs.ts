@@ -34,6 +34,8 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   'docs/reference/kips.md': async () => (await import('./docs/kips.ts')).kipsPage(),
   'docs/internals/layers.md': async () => (await import('./docs/layers.ts')).layersPage(),
   'docs/reference/not-done.md': async () => (await import('./docs/limits.ts')).limitsPage(),
+  'docs/reference/testing.md': async () =>
+    (await import('./docs/proofs.ts')).withProofs(current('docs/reference/testing.md') ?? ''),
   'docs/reference/metrics.md': async () => (await import('./docs/metrics.ts')).metricsPage(),
   'docs/reference/settings.md': async () => (await import('./docs/settings.ts')).settingsPage(),
   ...Object.fromEntries(

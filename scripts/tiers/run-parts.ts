@@ -14,12 +14,13 @@ export interface RunOptions {
   readonly partMinutesMax?: number;
   /** No part starts later than this. */
   readonly startMinutesMax?: number;
-  readonly onPass?: (part: Part) => void;
+  readonly onOutcome?: (part: Part, outcome: Outcome) => void;
 }
 
 /** Has the output of each part, and the figures of the latest runs. */
 export const resultsFolder: string = join(root, '.cache/checks');
 export const latestFiguresFile: string = join(resultsFolder, 'figures.tsv');
+export const latestResultsFile: string = join(resultsFolder, 'proofs.tsv');
 
 /** Far above the longest part with its downloads, and early enough to report before CI gives up. */
 export const PART_MINUTES_MAX = 30;
@@ -50,7 +51,7 @@ export async function runParts(parts: readonly Part[], options: RunOptions = {})
     const count = `[${outcomes.size}/${parts.length}]`.padStart(9);
     const verdict = outcome.type === 'failed' ? 'FAILED' : outcome.type;
     console.log(`${count} ${verdict.padEnd(7)} ${lineOf(part.name, outcome)}`);
-    if (outcome.type === 'passed' && outcome.missing.length === 0) options.onPass?.(part);
+    options.onOutcome?.(part, outcome);
   });
   keepFigures(outcomes);
   const unfinishedCount = parts.length - outcomes.size;

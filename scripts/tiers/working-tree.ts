@@ -21,6 +21,12 @@ export function changedSince(commit: string): string[] {
   return (changed + added).split('\0').filter((file) => file !== '');
 }
 
+/** The commit that the files are from, or undefined if any differs from it. */
+export function cleanCommit(): string | undefined {
+  if (changedSince('HEAD').length > 0) return undefined;
+  return git('rev-parse', '--short=8', 'HEAD').trim();
+}
+
 /** Changes with any file that Git does not ignore. */
 export function sourcesDigest(): string {
   const hash = createHash('sha256').update(git('rev-parse', 'HEAD^{tree}'));
