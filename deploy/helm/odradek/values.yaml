@@ -1,6 +1,6 @@
 # The manual is docs/deploy/kubernetes.md.
 
-# Required: the image that you built from the Dockerfile, such as registry.example.com/odradek:0.4.0.
+# Required: the image that you built from the Dockerfile, such as registry.example.com/odradek:0.5.0.
 image: ""
 imagePullPolicy: IfNotPresent
 imagePullSecrets: []

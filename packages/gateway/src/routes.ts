@@ -35,7 +35,7 @@ export const routes: readonly GatewayRoute[] = [
   publicRoute('GET /openapi.json', {
     summary: 'This document',
     isPublic: true,
-    handle: () => openApi({ title: 'Odradek gateway', version: '0.4.0' }, routes),
+    handle: () => openApi({ title: 'Odradek gateway', version: '0.5.0' }, routes),
   }),
   route('GET /metrics', {
     summary: "The gateway's metrics, for Prometheus",

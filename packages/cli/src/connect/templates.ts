@@ -10,7 +10,7 @@ export function projectFiles(name: string, type: 'source' | 'sink'): ReadonlyMap
     type: 'module',
     exports: './connector.ts',
     scripts: { test: 'node --test' },
-    devDependencies: { [API]: '^0.4.0' },
+    devDependencies: { [API]: '^0.5.0' },
   };
   const { code, test, properties } = type === 'source' ? source(name) : sink(name);
   return new Map([

@@ -288,7 +288,7 @@ export async function describeVersions(
   broker: number | undefined,
   options: AskOptions,
 ): Promise<BrokerVersions> {
-  const body = { clientSoftwareName: 'odradek', clientSoftwareVersion: '0.4.0' };
+  const body = { clientSoftwareName: 'odradek', clientSoftwareVersion: '0.5.0' };
   const answer = await cluster.retry('requesting API versions', options, async (attempt) => {
     const said =
       broker === undefined

@@ -18,7 +18,7 @@ import { authenticate } from './authenticate.ts';
 import { BrokerConnection, type ConnectionOptions } from './connection.ts';
 import { connectionFailure } from './failures.ts';
 
-const SOFTWARE = { clientSoftwareName: 'odradek', clientSoftwareVersion: '0.4.0' };
+const SOFTWARE = { clientSoftwareName: 'odradek', clientSoftwareVersion: '0.5.0' };
 /** The response header of ApiVersions is only the correlation id. */
 const BODY_AT = 4;
 

@@ -53,7 +53,7 @@ interface OperationOptions {
 }
 
 const SCOPE = '@odradek/client';
-const VERSION = '0.4.0';
+const VERSION = '0.5.0';
 const advice = {
   explicitBucketBoundaries: [
     0.005, 0.01, 0.025, 0.05, 0.075, 0.1, 0.25, 0.5, 0.75, 1, 2.5, 5, 7.5, 10,
