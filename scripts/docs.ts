@@ -8,6 +8,12 @@ import { monitoringFiles } from '@odradek/monitoring/files';
 import { API_FOLDER, DEFINITIONS_FOLDER, definitionsList, handlersList } from './docs/lists.ts';
 import { root } from './run.ts';
 
+const PAGES_WITH_SETTINGS = [
+  'docs/connect/connectors/*.md',
+  'docs/iceberg/sink.md',
+  'docs/reference/service-settings.md',
+];
+
 /** The lists come first: pages are made of the code that imports them, which is loaded after that. */
 const files: Readonly<Record<string, () => string | Promise<string>>> = {
   [`${DEFINITIONS_FOLDER}/index.ts`]: definitionsList,
@@ -39,9 +45,7 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   'docs/reference/metrics.md': async () => (await import('./docs/metrics.ts')).metricsPage(),
   'docs/reference/settings.md': async () => (await import('./docs/settings.ts')).settingsPage(),
   ...Object.fromEntries(
-    globSync(['docs/connect/connectors/*.md', 'docs/reference/service-settings.md'], {
-      cwd: root,
-    }).map((path) => [
+    globSync(PAGES_WITH_SETTINGS, { cwd: root }).map((path) => [
       path,
       async () => (await import('./docs/plugins.ts')).withSettings(current(path) ?? ''),
     ]),

@@ -5,7 +5,8 @@ import { problemCatalog } from '@odradek/world/problems';
 export const tierProblems = problemCatalog({
   'tier.store-failed': {
     severity: 'stalled',
-    meaning: 'A request to the remote store has failed, or so has the local disk during an upload.',
+    meaning:
+      'A request to the remote store has failed, or the local disk has failed during an upload.',
     advice:
       'The broker tries again, and keeps its local segments meanwhile. Check the store, its credentials and the free disk space.',
   },

@@ -15,7 +15,7 @@ export const jsonConverter = converter({
   settings: {
     'schemas.enable': setting.boolean('Whether each record is {"schema": …, "payload": …}.', true),
     'schema.content': setting.string(
-      'For sinks: the schema of all records, which are then plain JSON.',
+      'The schema of all records that a sink reads. If this is set, the records are plain JSON.',
       '',
     ),
     'schemas.cache.size': setting.positive(
@@ -23,11 +23,11 @@ export const jsonConverter = converter({
       1000,
     ),
     'decimal.format': setting.oneOf('BASE64', 'NUMERIC')(
-      'How decimals are written. Both are read.',
+      'The format in which decimals are written. The converter reads both formats.',
       'BASE64',
     ),
     'replace.null.with.default': setting.boolean(
-      'Whether null becomes the default of its schema.',
+      'Whether a null value is replaced by the default value of its schema.',
       true,
     ),
   },

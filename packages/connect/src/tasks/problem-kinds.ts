@@ -8,7 +8,8 @@ export const retrying = problemKind({
   code: 'task.retrying',
   severity: 'stalled',
   subject: 'step',
-  meaning: 'A step of the task has failed for a reason that may pass, and is repeated.',
+  meaning:
+    'A step of the task has failed for a reason that may be temporary, and is being retried.',
   advice: 'The task goes on by itself when the cause is gone.',
 });
 
@@ -62,7 +63,7 @@ export const keysChanged = problemKind({
   code: 'source.keys-changed',
   severity: 'data-in-doubt',
   subject: 'topic',
-  meaning: 'The keys have another form than before, and so other partitions.',
+  meaning: 'The format of the keys has changed, so the keys now map to different partitions.',
   advice:
     'A reader that was behind may get their earlier records last, and one that uses only the former fields may mix up rows: check its copy.',
 });
@@ -110,7 +111,8 @@ export const lateStart = problemKind({
   code: 'sink.late-start',
   severity: 'data-in-doubt',
   subject: 'topic',
-  meaning: 'A sink that copies by key has begun with a topic that had lost its first records.',
+  meaning:
+    'A sink that copies by key has started on a topic whose first records had already been deleted.',
   advice: SEND_AGAIN,
 });
 
@@ -126,7 +128,8 @@ export const partitionsAdded = problemKind({
   code: 'sink.partitions-added',
   severity: 'data-in-doubt',
   subject: 'topic',
-  meaning: 'A topic that is copied by key has got more partitions, which moves keys.',
+  meaning:
+    'Partitions were added to a topic that is copied by key, which moves keys to other partitions.',
   advice:
     'If the sink was behind then, older records may have replaced newer ones: check the copy.',
 });
@@ -135,14 +138,16 @@ export const replayOutOfOrder = problemKind({
   code: 'sink.replay-out-of-order',
   severity: 'data-in-doubt',
   subject: 'topic',
-  meaning: 'A sink that copies by key reads records from before their keys moved.',
+  meaning:
+    'A sink that copies by key is reading records that were written before their keys moved to other partitions.',
   advice: 'When it has caught up, empty the copy and take a snapshot of the source.',
 });
 
 export const destinationChanged = problemKind({
   code: 'sink.destination-changed',
   severity: 'data-in-doubt',
-  meaning: 'A sink that copies by key goes on at its offsets in another place.',
+  meaning:
+    'A sink that copies by key continues from its stored offsets, but now writes to a different destination.',
   advice:
     'Unless that is the same copy, it lacks the changes that went there: check it with odradek connect verify, or empty it and reset the offsets of this connector.',
 });

@@ -26,7 +26,9 @@ export const cast = forKeyAndValue({
     spec: setting.parsed(
       parseSpec,
       'LIST',
-    )(`Pairs such as id:int64, or one type: ${targets.join(', ')}.`),
+    )(
+      `Pairs of a field and a type, such as id:int64, or a single type for the whole key or value. The types are ${targets.join(', ')}.`,
+    ),
     ...defaultsSetting,
   },
   create: (config) => {

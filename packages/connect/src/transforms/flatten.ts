@@ -10,7 +10,9 @@ const withDefaults = { 'replace.null.with.default': true };
 export const flatten = forKeyAndValue({
   name: 'Flatten',
   summary: 'Turns nested structs into one, with names such as address.city.',
-  settings: { delimiter: setting.string('What stands between the names.', '.') },
+  settings: {
+    delimiter: setting.string('The delimiter between the parts of a flattened field name.', '.'),
+  },
   create: ({ delimiter }) => {
     const flat = bySchema((schema) => withFields(schema, leafFields(schema, '', delimiter)));
     return (part) => {

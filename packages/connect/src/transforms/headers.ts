@@ -17,7 +17,10 @@ import {
 export const insertHeader = transform({
   name: `${PACKAGE}.InsertHeader`,
   summary: 'Adds a header with a fixed value.',
-  settings: { header: setting.string('Its name.'), 'value.literal': setting.string('Its value.') },
+  settings: {
+    header: setting.string('The name of the header.'),
+    'value.literal': setting.string('The value of the header.'),
+  },
   create: (config) => {
     const header = { key: config.header, ...parseLiteral(config['value.literal']) };
     return (record) => ({ ...record, headers: [...(record.headers ?? []), header] });
@@ -27,7 +30,7 @@ export const insertHeader = transform({
 export const dropHeaders = transform({
   name: `${PACKAGE}.DropHeaders`,
   summary: 'Removes headers.',
-  settings: { headers: setting.list('Their names.') },
+  settings: { headers: setting.list('The names of the headers to remove.') },
   create:
     ({ headers }) =>
     (record) => ({
@@ -41,8 +44,11 @@ export const headerFrom = forKeyAndValue({
   summary: 'Copies or moves fields into headers.',
   settings: {
     fields: setting.list('The names of the fields.'),
-    headers: setting.list('The name of the header for each of them.'),
-    operation: setting.oneOf('move', 'copy')('Whether the fields are removed.'),
+    headers: setting.list('The header name for each field in `fields`.'),
+    operation: setting.oneOf(
+      'move',
+      'copy',
+    )('Whether the fields are removed from the data (`move`) or kept (`copy`).'),
     ...defaultsSetting,
   },
   create: (config) => {

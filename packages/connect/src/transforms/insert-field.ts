@@ -6,7 +6,10 @@ import { setting } from '../plugin/settings.ts';
 import { defaultsSetting, forKeyAndValue, structOf, withFields } from './key-or-value.ts';
 
 const fieldFor = (what: string) =>
-  setting.string(`The field for ${what}. With ! at its end, it is not optional.`, null);
+  setting.string(
+    `The field for ${what}. If the name ends with !, the field is required instead of optional.`,
+    null,
+  );
 
 export const insertField = forKeyAndValue({
   name: 'InsertField',

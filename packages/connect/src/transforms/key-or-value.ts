@@ -11,7 +11,7 @@ export const PACKAGE = 'org.apache.kafka.connect.transforms';
 
 export const defaultsSetting = {
   'replace.null.with.default': setting.boolean(
-    'Whether null counts as the default of its schema.',
+    'Whether a null value is treated as the default value of its schema.',
     true,
   ),
 };

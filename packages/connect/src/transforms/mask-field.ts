@@ -19,7 +19,7 @@ export const maskField = forKeyAndValue({
   summary: 'Replaces fields by zero, an empty text, or a value of your choice.',
   settings: {
     fields: setting.list('The names of the fields.'),
-    replacement: setting.string('For texts and numbers: the value that they get.', null),
+    replacement: setting.string('The value that replaces masked string and number fields.', null),
     ...defaultsSetting,
   },
   create: (config) => (part) => {

@@ -27,7 +27,9 @@ export const predicates: readonly Predicate[] = [
   predicate({
     name: `${PACKAGE}.predicates.TopicNameMatches`,
     summary: 'Records of some topics.',
-    settings: { pattern: setting.pattern('What the whole topic must match.') },
+    settings: {
+      pattern: setting.pattern('A regular expression that the whole topic name must match.'),
+    },
     create: ({ pattern }) => {
       const matches = byTopic((topic) => pattern.testExact(topic));
       return ({ topic }) => matches(topic);

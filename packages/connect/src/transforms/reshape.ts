@@ -19,7 +19,7 @@ import { similarFieldKept } from './problems.ts';
 /** Spec: KIP-821. */
 const pathSettings = {
   'field.syntax.version': setting.oneOf('V1', 'V2')(
-    'With V2, dots lead into nested structs, except between backticks.',
+    'With V2, a dot in a field name selects a field of a nested struct, unless the dot is between backticks.',
     'V1',
   ),
   ...defaultsSetting,
@@ -68,11 +68,14 @@ export const replaceField = forKeyAndValue({
   summary: 'Removes and renames fields.',
   settings: {
     exclude: setting.list('The fields to remove.', ''),
-    include: setting.list('If given, all other fields are removed.', ''),
-    renames: setting.parsed(parseRenames, 'LIST')('Pairs such as old:new.', ''),
-    blacklist: setting.list('The former name of `exclude`, which Kafka 4 ignores.', ''),
+    include: setting.list('The fields to keep. If this is set, all other fields are removed.', ''),
+    renames: setting.parsed(parseRenames, 'LIST')(
+      'The fields to rename, as pairs such as old:new.',
+      '',
+    ),
+    blacklist: setting.list('The former name of `exclude`. Kafka 4 ignores this name.', ''),
     whitelist: setting.list(
-      'The former name of `include`. With both, a field must be in both.',
+      'The former name of `include`. If both settings are set, a field is kept only if it is in both lists.',
       '',
     ),
     ...defaultsSetting,

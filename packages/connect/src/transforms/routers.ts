@@ -16,8 +16,10 @@ export const regexRouter = transform({
   name: `${PACKAGE}.RegexRouter`,
   summary: 'Changes the topic by a regular expression.',
   settings: {
-    regex: setting.pattern('What the whole topic must match.'),
-    replacement: setting.string('The new topic, with $1 or ${name} for groups.'),
+    regex: setting.pattern('A regular expression that the whole topic name must match.'),
+    replacement: setting.string(
+      'The new topic name. $1 or ${name} refers to a capture group of `regex`.',
+    ),
   },
   create: ({ regex, replacement }) => {
     const route = byTopic((topic) => {
@@ -39,7 +41,7 @@ export const timestampRouter = transform({
   settings: {
     'topic.format': setting.string('The new topic.', '${topic}-${timestamp}'),
     'timestamp.format': setting.parsed((text) => new DateFormat(text, { onlyFormats: true }))(
-      'The form of the date. `yyyy` is the year. `YYYY` is that of the week, which from 26 December on may be the next.',
+      'The format of the date. `yyyy` is the calendar year. `YYYY` is the week-based year, which may already be the next year from 26 December on.',
       'yyyyMMdd',
     ),
   },

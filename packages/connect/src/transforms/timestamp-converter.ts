@@ -29,10 +29,19 @@ const nanosByName = new Map<string | undefined, bigint>(
 );
 
 const settings = {
-  field: setting.string('The field with the time; empty for all the data.', ''),
-  'target.type': setting.oneOf('string', 'unix', 'Date', 'Time', 'Timestamp')('What it becomes.'),
+  field: setting.string(
+    'The field that contains the time. If this is empty, the whole key or value is converted.',
+    '',
+  ),
+  'target.type': setting.oneOf(
+    'string',
+    'unix',
+    'Date',
+    'Time',
+    'Timestamp',
+  )('The type to convert the time to.'),
   format: setting.parsed((text) => (text === '' ? undefined : new DateFormat(text)))(
-    'For texts, such as yyyy-MM-dd.',
+    'The format of times that are strings, such as yyyy-MM-dd.',
     '',
   ),
   'unix.precision': setting.oneOf(
@@ -40,7 +49,7 @@ const settings = {
     'milliseconds',
     'microseconds',
     'nanoseconds',
-  )('The unit of numbers.', 'milliseconds'),
+  )('The unit of Unix times.', 'milliseconds'),
   ...defaultsSetting,
 };
 type Config = ConfigOf<typeof settings>;

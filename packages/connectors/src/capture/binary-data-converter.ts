@@ -10,10 +10,13 @@ export const binaryDataConverter = converter({
   summary: 'Bytes as they are, and other values, such as heartbeats, as JSON.',
   settings: {
     'delegate.converter.type': setting.oneOf(JSON_CONVERTER)(
-      'The converter for values that are not bytes. Without it, they fail.',
+      'The converter for values that are not bytes. If this is not set, such values cause an error.',
       null,
     ),
-    'delegate.converter.type.schemas.enable': setting.boolean("That converter's setting.", true),
+    'delegate.converter.type.schemas.enable': setting.boolean(
+      'The setting `schemas.enable` of the delegate converter.',
+      true,
+    ),
   },
   async create(config, part) {
     const plugin = builtInPlugins.find(({ name }) => name === config['delegate.converter.type']);

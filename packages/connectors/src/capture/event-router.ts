@@ -19,7 +19,7 @@ const settings = {
   'table.field.event.payload': setting.string('The column for the value.', 'payload'),
   'table.field.event.timestamp': setting.string('The column for the timestamp.', null),
   'table.fields.additional.placement': setting.parsed(placementsOf, 'LIST')(
-    'More columns, as `COLUMN:PLACE` or `COLUMN:PLACE:NAME`. A place is `header`, `envelope` or `partition`.',
+    'Additional columns to include, as `COLUMN:PLACE` or `COLUMN:PLACE:NAME`. `PLACE` is `header`, `envelope` or `partition`.',
     '',
   ),
   'table.expand.json.payload': setting.boolean(
@@ -30,11 +30,17 @@ const settings = {
     'warn',
     'error',
     'fatal',
-  )('With `fatal`, an update of the table is an error. Otherwise it is dropped.', 'warn'),
+  )(
+    'What to do when a row of the outbox table is updated. With `fatal`, the update is an error. With the other values, the update is dropped.',
+    'warn',
+  ),
   'route.by.field': setting.string('The column that chooses the topic.', 'aggregatetype'),
-  'route.topic.regex': setting.pattern('Matched against that column.', '(?<routedByValue>.*)'),
+  'route.topic.regex': setting.pattern(
+    'A regular expression that is matched against the value of the column in `route.by.field`.',
+    '(?<routedByValue>.*)',
+  ),
   'route.topic.replacement': setting.string(
-    'The topic, with groups of the match.',
+    'The name of the topic to write to. It may refer to the capture groups of `route.topic.regex`.',
     'outbox.event.${routedByValue}',
   ),
   'route.tombstone.on.empty.payload': setting.boolean(

@@ -20,7 +20,7 @@ const settings = {
     'rewrite-with-tombstone',
     'delete-to-tombstone',
   )(
-    'What a delete becomes; by default one tombstone. `rewrite` keeps what the event has of the old row (without REPLICA IDENTITY FULL in PostgreSQL, the key, and null or zero for the rest), and adds `__deleted` to all rows.',
+    'What a delete event is turned into, by default one tombstone. `rewrite` keeps the values of the old row that the event contains, and adds the field `__deleted` to all rows. In PostgreSQL without REPLICA IDENTITY FULL, the event contains only the key, and the other columns are null or zero.',
     null,
   ),
   'delete.handling.mode': setting.oneOf(
@@ -33,10 +33,10 @@ const settings = {
     'Fields of the event to add, such as `op,table,source.ts_ms:time`.',
     '',
   ),
-  'add.fields.prefix': setting.string('The start of their names.', '__'),
+  'add.fields.prefix': setting.string('The prefix for the names of the added fields.', '__'),
   'add.headers': setting.list('Fields of the event to add as headers.', ''),
-  'add.headers.prefix': setting.string('The start of their names.', '__'),
-  'route.by.field': setting.string('A column that has the name of the topic.', ''),
+  'add.headers.prefix': setting.string('The prefix for the names of the added headers.', '__'),
+  'route.by.field': setting.string('A column whose value is used as the topic name.', ''),
 };
 
 export const extractNewRecordState = transform({

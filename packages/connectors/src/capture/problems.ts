@@ -7,7 +7,7 @@ export const surplusRows = problemKind({
   severity: 'data-in-doubt',
   subject: 'table',
   meaning:
-    'Rows have left a table, or have got other keys, without delete events. So its topic and its copies may still have them. A truncate event of the table ends this problem.',
+    "Rows were removed from a table, or their keys have changed, without delete events. The table's topic and its copies may therefore still contain the old rows. A truncate event of the table ends this problem.",
   advice:
     "For a JDBC sink, delete the rows that odradek connect verify names, and for an Iceberg table those of odradek iceberg verify --source. For other readers, stop the connector and the topic's sinks, delete the table's topic and create it again, resume them, run odradek connect snapshot for the table, and build views and other copies again. Then acknowledge this problem.",
 });
@@ -36,7 +36,7 @@ export const tableSetAside = problemKind({
   severity: 'data-in-doubt',
   subject: 'table',
   meaning:
-    'The schema registry refuses the schema of a table. Its changes are left out while the other tables go on, and a snapshot makes up for them once the registry takes the schema.',
+    "The schema registry refuses the schema of a table. The connector skips that table's changes and continues with the other tables. Once the registry accepts the schema, a snapshot makes up for the skipped changes.",
   advice:
     'If its readers can take the new schema, set the compatibility of the subject to NONE; otherwise undo the change. The table then catches up by itself.',
 });
@@ -45,7 +45,8 @@ export const repeatedRows = problemKind({
   code: 'capture.repeated-rows',
   severity: 'data-in-doubt',
   subject: 'table',
-  meaning: 'Rows may have been sent twice, in a form that no key lets a copy recognize.',
+  meaning:
+    'Rows may have been sent twice, and a copy cannot recognize the duplicates by their keys.',
   advice: 'Check the copies with odradek connect verify, and delete the older rows there.',
 });
 
@@ -53,7 +54,8 @@ export const staleColumn = problemKind({
   code: 'capture.stale-column',
   severity: 'data-in-doubt',
   subject: 'column',
-  meaning: 'A column has become a generated one, which events do not have.',
+  meaning:
+    'A column has become a generated column, and change events do not contain generated columns.',
   advice: 'Drop the column in the copies, or generate it there too.',
 });
 
@@ -102,7 +104,8 @@ export const placeholderSent = problemKind({
   code: 'capture.placeholder-sent',
   severity: 'data-in-doubt',
   subject: 'table',
-  meaning: 'Events of PostgreSQL have a placeholder for long values that an update has left alone.',
+  meaning:
+    'PostgreSQL change events contain a placeholder instead of long values that an update did not change.',
   advice: `Set ${FULL_IDENTITY} on the table and on each of its partitions, and run odradek connect snapshot for it. If all readers know the placeholder, as the JDBC sinks do, set unavailable.value.warning=false.`,
 });
 
@@ -134,7 +137,8 @@ export const ineffectiveList = problemKind({
   code: 'capture.ineffective-list',
   severity: 'data-in-doubt',
   subject: 'setting and entry',
-  meaning: 'A mask or a list hides nothing, so more is published than it seems.',
+  meaning:
+    'A mask or a list in the settings hides nothing, so the connector publishes more data than the settings suggest.',
   advice: 'Correct the setting, or remove it.',
 });
 
@@ -142,7 +146,7 @@ export const sharedTopic = problemKind({
   code: 'capture.shared-topic',
   severity: 'data-in-doubt',
   subject: 'topic',
-  meaning: 'The names of several tables give the same topic.',
+  meaning: 'The names of several tables map to the same topic name.',
   advice: 'Capture them with connectors that have different values of topic.prefix.',
 });
 
@@ -171,6 +175,6 @@ export const signalsUnread = problemKind({
 export const heartbeatFailed = problemKind({
   code: 'capture.heartbeat-failed',
   severity: 'remark',
-  meaning: 'The statement before the last heartbeat has failed.',
+  meaning: 'The statement that runs before each heartbeat failed the last time that it ran.',
   advice: "Correct the statement, or the user's rights.",
 });

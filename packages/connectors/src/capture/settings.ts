@@ -13,10 +13,12 @@ import { type Mask, masksOf } from './masks.ts';
 
 export const captureSettings = {
   'database.hostname': setting.parsed(hostOf)('The server.'),
-  'database.user': setting.string('A user who may replicate, and read the tables.'),
+  'database.user': setting.string(
+    'A database user with permission to replicate and to read the tables.',
+  ),
   'database.password': setting.password("The user's password.", ''),
   'topic.prefix': setting.string(
-    "The start of all topic names. Offsets are stored under it and the connector's name.",
+    "The prefix of all topic names. The connector's offsets are stored under this prefix and the connector's name.",
   ),
   'table.include.list': namePatterns(
     'Regular expressions for the qualified names of the tables to capture.',
@@ -24,9 +26,12 @@ export const captureSettings = {
   ),
   'table.exclude.list': namePatterns('Tables to leave out.', null),
   'column.include.list': namePatterns('Columns to capture, such as `public.users.name`.', null),
-  'column.exclude.list': namePatterns('Columns to leave out of values. They stay in keys.', null),
+  'column.exclude.list': namePatterns(
+    'The columns to omit from record values. These columns are still included in record keys.',
+    null,
+  ),
   'message.key.columns': setting.parsed(keyColumnsOf)(
-    'Keys other than the primary key: `TABLE:COLUMN,COLUMN;TABLE:COLUMN`.',
+    "The columns to use as the record key instead of a table's primary key, as `TABLE:COLUMN,COLUMN;TABLE:COLUMN`.",
     '',
   ),
   'snapshot.mode': setting.oneOf(
@@ -38,7 +43,7 @@ export const captureSettings = {
     'never',
     'schema_only',
   )(
-    '`when_needed` takes a new snapshot if the server no longer has the changes. The last three take none.',
+    'When the connector takes a snapshot. `when_needed` takes a new snapshot if the server no longer has the changes that the connector needs. `no_data`, `never` and `schema_only` take no snapshot.',
     'initial',
   ),
   'skipped.operations': setting.parsed(
@@ -48,29 +53,35 @@ export const captureSettings = {
         .parse(text)
         .map(setting.oneOf('c', 'u', 'd', 't', 'none')('').parse),
     'LIST',
-  )('Of `c`, `u`, `d` and `t` (truncate); or `none`.', 't'),
+  )(
+    'The operations to skip: any of `c` (insert), `u` (update), `d` (delete) and `t` (truncate), or `none`.',
+    't',
+  ),
   'tombstones.on.delete': setting.boolean('Whether a tombstone follows each delete event.', true),
   'decimal.handling.mode': setting.oneOf(
     'precise',
     'double',
     'string',
-  )('The type of decimals.', 'precise'),
+  )('How decimal columns are represented in events.', 'precise'),
   'time.precision.mode': setting.oneOf(
     'adaptive',
     'adaptive_time_microseconds',
     'connect',
-  )("`connect` uses Connect's date and time types, which end at milliseconds.", 'adaptive'),
+  )(
+    "How dates and times are represented in events. `connect` uses Connect's date and time types, whose precision is limited to milliseconds.",
+    'adaptive',
+  ),
   'binary.handling.mode': setting.oneOf(
     'bytes',
     'base64',
     'hex',
-  )('The type of binary columns.', 'bytes'),
+  )('How binary columns are represented in events.', 'bytes'),
   'schema.name.adjustment.mode': setting.oneOf('none', 'avro')(
-    '`avro` replaces what Avro forbids in the names of schemas by `_`.',
+    'With `avro`, each character that Avro does not allow in a schema name is replaced by `_`.',
     'none',
   ),
   'max.batch.size': setting.positive(
-    'The most rows of a snapshot, or messages of the log, in one batch.',
+    'The maximum number of snapshot rows or log messages in one batch.',
     2048,
   ),
   'signal.data.collection': setting.string(
@@ -81,28 +92,37 @@ export const captureSettings = {
     (text) =>
       setting.list('').parse(text.toLowerCase()).map(setting.oneOf('source', 'kafka')('').parse),
     'LIST',
-  )('Where signals come from: `source` is that table, and `kafka` a topic.', 'source'),
-  'signal.kafka.topic': setting.string('That topic, by default `PREFIX-signal`.', null),
+  )(
+    'Where signals are read from: `source` is the table in `signal.data.collection`, and `kafka` is the topic in `signal.kafka.topic`.',
+    'source',
+  ),
+  'signal.kafka.topic': setting.string(
+    'The topic from which signals are read, by default `PREFIX-signal`.',
+    null,
+  ),
   'signal.kafka.bootstrap.servers': setting.string(
-    'Its cluster. The settings for TLS and a login have the prefix `signal.consumer.`.',
+    'The brokers of the cluster that has the signal topic. The TLS and authentication settings for this cluster have the prefix `signal.consumer.`.',
     null,
   ),
   'incremental.snapshot.chunk.size': setting.positive(
-    'The rows that an incremental snapshot reads at a time.',
+    'The number of rows that an incremental snapshot reads at a time.',
     1024,
   ),
-  'heartbeat.interval.ms': setting.int('The time between two heartbeats. 0 sends none.', 0),
+  'heartbeat.interval.ms': setting.int(
+    'The interval between heartbeats. With 0, no heartbeats are sent.',
+    0,
+  ),
   'heartbeat.action.query': setting.string('A statement to run before each heartbeat.', null),
   'topic.heartbeat.prefix': setting.string(
-    'The topic of heartbeats is this, a dot, and `topic.prefix`.',
+    "The prefix of the heartbeat topic's name, which consists of this value, a dot and `topic.prefix`.",
     '__debezium-heartbeat',
   ),
   'provide.transaction.metadata': setting.boolean(
-    'Whether events name their transaction, and a topic has its start and end.',
+    'Whether each event identifies its transaction, and the start and end of each transaction are written to a transaction topic.',
     false,
   ),
   'topic.transaction': setting.string(
-    'That topic is `topic.prefix`, a dot, and this.',
+    "The suffix of the transaction topic's name, which consists of `topic.prefix`, a dot and this value.",
     'transaction',
   ),
 };

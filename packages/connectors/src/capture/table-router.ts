@@ -21,14 +21,28 @@ export const tableRouter = transform({
   name: 'io.debezium.transforms.ByLogicalTableRouter',
   summary: 'Sends the change events of several tables to one topic, and keeps their keys apart.',
   settings: {
-    'topic.regex': setting.pattern('What the whole topic must match.'),
-    'topic.replacement': setting.string('The new topic, with `$1` for a group.'),
-    'key.enforce.uniqueness': setting.boolean('Whether keys get a field for the table.', true),
-    'key.field.name': setting.string('That field.', '__dbz__physicalTableIdentifier'),
-    'key.field.regex': setting.pattern('Matched against the old topic, for its value.', null),
-    'key.field.replacement': setting.string('Its value. By default, the old topic.', null),
+    'topic.regex': setting.pattern('A regular expression that the whole topic name must match.'),
+    'topic.replacement': setting.string(
+      'The new topic name. `$1` refers to the first capture group of `topic.regex`.',
+    ),
+    'key.enforce.uniqueness': setting.boolean(
+      'Whether a field that identifies the source table is added to each key.',
+      true,
+    ),
+    'key.field.name': setting.string(
+      'The name of the key field that identifies the source table.',
+      '__dbz__physicalTableIdentifier',
+    ),
+    'key.field.regex': setting.pattern(
+      'A regular expression that is matched against the original topic name to compute the value of the added key field.',
+      null,
+    ),
+    'key.field.replacement': setting.string(
+      'The value of the added key field, which may refer to the capture groups of `key.field.regex`. By default, the value is the original topic name.',
+      null,
+    ),
     'schema.name.adjustment.mode': setting.oneOf('none', 'avro')(
-      '`avro` replaces what Avro forbids in the names of schemas by `_`.',
+      'With `avro`, each character that Avro does not allow in a schema name is replaced by `_`.',
       'none',
     ),
   },

@@ -21,7 +21,8 @@ export const partialLine = problemKind({
   code: 'file.partial-line',
   severity: 'data-in-doubt',
   subject: 'file',
-  meaning: 'The topic has a record of half a line, since an upload paused in the middle of it.',
+  meaning:
+    'The topic has a record with only part of a line, because an upload paused in the middle of that line.',
   advice: 'Let files be uploaded under another name and then renamed, or raise last.line.wait.ms.',
 });
 
@@ -37,7 +38,7 @@ export const restUnread = problemKind({
   severity: 'stalled',
   subject: 'file',
   meaning:
-    'With `errors.tolerance=all`, a file cannot be read beyond some point. The others are read.',
+    'A file cannot be read beyond some point. Because of `errors.tolerance=all`, the source continues with the other files.',
   advice: 'Correct the file, or remove it.',
 });
 

@@ -11,29 +11,41 @@ export const sourceSettings = {
     'text',
     'csv',
     'ndjson',
-  )('The fields of `csv` are strings, or null if empty.', 'text'),
+  )(
+    'The format of the files. With `csv`, each field is a string, or null if the field is empty.',
+    'text',
+  ),
   encoding: setting.parsed((text) => new TextDecoder(text).encoding)(
-    'Such as `windows-1251` or `shift_jis`. By default UTF-16 and UTF-8 are recognized, and other lines are Windows-1252.',
+    'The character encoding of the files, such as `windows-1251` or `shift_jis`. By default, UTF-16 and UTF-8 are detected, and other lines are read as Windows-1252.',
     null,
   ),
   'csv.separator': setting.parsed(separatorOf)(
-    'One character, or `tab`. By default it is found from the header.',
+    'The field separator: one character, or `tab`. By default, the separator is detected from the header.',
     null,
   ),
   'csv.skip.rows': setting.int(
-    'Lines before the header, such as a title. Unless it is set, a file that seems to have one is refused.',
+    'The number of lines to skip before the header, such as a title. If this is not set, a file that seems to start with a title is refused.',
     null,
   ),
   'csv.columns': setting.list('The names of the columns, for files without a header.', ''),
-  'csv.trim': setting.boolean('Whether spaces around fields without quotes are removed.', false),
-  'csv.quoted.empty': setting.oneOf('null', 'text')('What `""` is.', 'null'),
+  'csv.trim': setting.boolean('Whether spaces around unquoted fields are removed.', false),
+  'csv.quoted.empty': setting.oneOf('null', 'text')(
+    'Whether a quoted empty field (`""`) is read as null or as an empty string.',
+    'null',
+  ),
   'last.line.wait.ms': setting.int(
-    'A last line without a line end is read when the file has not changed for this long; with -1, never. By default -1 for `tail`, and 5000 for `spool`.',
+    'How long a file must stay unchanged before a last line without a line ending is read. With -1, such a line is never read. The default is -1 for `tail`, and 5000 for `spool`.',
     null,
   ),
-  'max.line.bytes': setting.positive('A longer line or row is a bad one.', 1_048_576),
-  'file.header': setting.string('The name of a header that gets the path of the file.', null),
-  'batch.size': setting.positive('The most records in one batch.', 2000),
+  'max.line.bytes': setting.positive(
+    'The maximum size of a line or CSV row. A longer line or row is treated as an error.',
+    1_048_576,
+  ),
+  'file.header': setting.string(
+    'The name of a record header in which the path of the file is stored.',
+    null,
+  ),
+  'batch.size': setting.positive('The maximum number of records in one batch.', 2000),
   'poll.interval.ms': setting.positive('How often to look for new lines and files.', 200),
 };
 

@@ -11,16 +11,22 @@ export const fileSink = sinkConnector({
   name: 'org.apache.kafka.connect.file.FileStreamSinkConnector',
   summary: 'Appends the value of each record to a file, as one line of UTF-8.',
   settings: {
-    file: setting.string("The file. Without one, the worker's standard output.", null),
+    file: setting.string(
+      "The file to write to. By default, the sink writes to the worker's standard output.",
+      null,
+    ),
     format: setting.oneOf('text', 'ndjson')(
-      '`text` writes a struct as Java does: `Struct{id=1}`.',
+      'The output format. `text` writes a struct as Java does: `Struct{id=1}`.',
       'text',
     ),
     'rotate.bytes': setting.long(
-      'A file of this size is renamed to `NAME.TIME` before the next batch.',
+      'When the file has reached this size, it is renamed to `NAME.TIME` before the next batch is written.',
       null,
     ),
-    'rotate.interval.ms': setting.long('So is a file that has been open for this long.', null),
+    'rotate.interval.ms': setting.long(
+      'When the file has been open for this long, it is renamed to `NAME.TIME` before the next batch is written.',
+      null,
+    ),
   },
 
   otherSettings: [],

@@ -15,13 +15,18 @@ function confluentFilter(part: 'key' | 'value'): Transform {
     name: `io.confluent.connect.transforms.Filter$${part === 'key' ? 'Key' : 'Value'}`,
     summary: 'Keeps or drops the records that match [a JSONPath](#conditions).',
     settings: {
-      'filter.condition': setting.parsed(jsonPathCondition)("Such as `$[?(@.state == 'paid')]`."),
+      'filter.condition': setting.parsed(jsonPathCondition)(
+        "The condition as a JSONPath expression, such as `$[?(@.state == 'paid')]`.",
+      ),
       'filter.type': setting.oneOf('include', 'exclude')('What happens to a record that matches.'),
       'missing.or.null.behavior': setting.oneOf(
         'fail',
         'include',
         'exclude',
-      )('For a record without data, or without the path before the `[?(…)]`.', 'fail'),
+      )(
+        'What to do with a record whose data is null, or lacks the path that precedes `[?(…)]` in the condition.',
+        'fail',
+      ),
     },
     otherSettings: [],
     create: (config) => (record) => {
@@ -44,13 +49,19 @@ const debeziumFilter = transform({
     language: setting.parsed((text) => {
       if (text === 'jsr223.groovy') return text;
       throw new ConfigError(`must be jsr223.groovy. ${GROOVY_ADVICE}`);
-    })('Only `jsr223.groovy`.'),
-    condition: setting.parsed(groovyCondition)("Such as `value.op != 'd'`."),
+    })('The language of the condition. Only `jsr223.groovy` is supported.'),
+    condition: setting.parsed(groovyCondition)(
+      "The condition that a record must meet to be kept, such as `value.op != 'd'`.",
+    ),
     'topic.regex': setting.pattern(
-      'Records of topics that do not match it as a whole are kept.',
+      'The condition applies only to topics whose whole name matches this regular expression. Records of other topics are kept.',
       null,
     ),
-    'null.handling.mode': setting.oneOf('keep', 'drop', 'evaluate')('For tombstones.', 'keep'),
+    'null.handling.mode': setting.oneOf(
+      'keep',
+      'drop',
+      'evaluate',
+    )('What to do with a tombstone.', 'keep'),
   },
   otherSettings: [],
   create: (config) => (record) => {

@@ -16,27 +16,36 @@ import { routeFaults, routeOf, routeSettings } from './route.ts';
 
 export const apiSettings = {
   headers: setting.parsed(parseHeaders, 'PASSWORD')(
-    'More headers, as `Name:value|Name:value`.',
+    'Additional request headers, as `Name:value|Name:value`.',
     '',
   ),
   'connection.user': setting.string('The user for basic authentication.', null),
-  'connection.password': setting.password('Its password.', ''),
+  'connection.password': setting.password('The password for basic authentication.', ''),
   'bearer.token': setting.password('A fixed bearer token.', null),
-  'oauth2.token.url': httpUrl('Where to get tokens with client credentials.', null),
-  'oauth2.client.id': setting.string('The id of the client.', ''),
-  'oauth2.client.secret': setting.password('Its secret.', ''),
-  'oauth2.client.scope': setting.string('The scope to ask for.', null),
-  'requests.per.minute': setting.positive(
-    'The most requests of one task. They are evenly spaced.',
+  'oauth2.token.url': httpUrl(
+    'The URL from which OAuth 2 tokens are requested with client credentials.',
     null,
   ),
-  'max.retries': setting.int('After network errors and the statuses 408, 429 and 5xx.', 10),
+  'oauth2.client.id': setting.string('The OAuth 2 client id.', ''),
+  'oauth2.client.secret': setting.password('The OAuth 2 client secret.', ''),
+  'oauth2.client.scope': setting.string('The OAuth 2 scope to request.', null),
+  'requests.per.minute': setting.positive(
+    'The maximum number of requests that one task sends per minute. The requests are evenly spaced.',
+    null,
+  ),
+  'max.retries': setting.int(
+    'How many times a request is retried after a network error or the status 408, 429 or 5xx.',
+    10,
+  ),
   'retry.backoff.ms': setting.positive(
-    'The first pause. It doubles, and `Retry-After` makes it longer.',
+    'The delay before the first retry. The delay doubles with each retry, and a `Retry-After` header can make it longer.',
     200,
   ),
-  'request.timeout.ms': setting.positive('For each attempt.', 30_000),
-  'max.response.bytes': setting.positive('A larger answer stops the task.', 16_777_216),
+  'request.timeout.ms': setting.positive('The timeout for each attempt of a request.', 30_000),
+  'max.response.bytes': setting.positive(
+    'The maximum size of a response. A larger response stops the task.',
+    16_777_216,
+  ),
   ...routeSettings,
 };
 

@@ -11,7 +11,8 @@ export const pagesMissed = problemKind({
 export const listChanged = problemKind({
   code: 'http.list-changed',
   severity: 'data-in-doubt',
-  meaning: 'Items that were read have changed, moved or gone, so new ones may be missed.',
+  meaning:
+    'Items that were already read have changed, moved or disappeared, so the source may miss new items.',
   advice:
     "If the list was replaced, reset the connector's offsets. For a list that changes, set poll.mode=all.",
 });
@@ -19,6 +20,7 @@ export const listChanged = problemKind({
 export const requestRefused = problemKind({
   code: 'http.webhook-refused',
   severity: 'stalled',
-  meaning: 'The body of the last request could not become a record. Its sender was told so.',
+  meaning:
+    'The body of the last request could not be converted to a record. The sender received an error response.',
   advice: 'Check what the sender sends, and the transforms and converters.',
 });

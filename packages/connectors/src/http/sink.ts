@@ -24,19 +24,25 @@ const badContent = new Set([400, 409, 413, 422]);
 const badAddress = new Set([404, 410, 414]);
 
 const settings = {
-  url: httpUrl('Its path and query may contain `${topic}` and `${key}`.'),
-  'request.method': setting.oneOf('POST', 'PUT', 'PATCH')('The method.', 'POST'),
+  url: httpUrl(
+    'The URL to send records to. Its path and query may contain `${topic}` and `${key}`.',
+  ),
+  'request.method': setting.oneOf(
+    'POST',
+    'PUT',
+    'PATCH',
+  )('The HTTP method of the requests.', 'POST'),
   'batch.max.size': setting.positive(
-    'Above 1, each request has a JSON array of up to this many values.',
+    'The maximum number of records in one request. If this is greater than 1, the body of each request is a JSON array of record values.',
     1,
   ),
   'behavior.on.null.values': setting.oneOf(
     'ignore',
     'delete',
     'fail',
-  )('`delete` sends DELETE for a tombstone.', 'ignore'),
+  )('What to do with a tombstone. `delete` sends a DELETE request.', 'ignore'),
   'success.statuses': setting.parsed(parseStatuses, 'LIST')(
-    'Statuses besides 2xx that mean delivered, such as `303,409`.',
+    'The HTTP statuses other than 2xx that count as a successful delivery, such as `303,409`.',
     '',
   ),
   ...apiSettings,

@@ -9,13 +9,13 @@ const pointer = setting.parsed((text) => {
 });
 
 export const settings = {
-  url: httpUrl('`${page}` in it stands for the page to get.'),
+  url: httpUrl('The URL to poll. `${page}` in the URL is replaced by the page to request.'),
   topic: setting.string('The topic to write to.'),
   'items.pointer': pointer(
-    'Where the items are in an answer, such as `/data`. What is not an array is one item.',
+    'A JSON pointer to the items in a response, such as `/data`. A value that is not an array is treated as a single item.',
     '',
   ),
-  'key.pointer': pointer('Where the key is in an item.', null),
+  'key.pointer': pointer('A JSON pointer to the record key within an item.', null),
   paging: setting.oneOf(
     'none',
     'link',
@@ -25,22 +25,25 @@ export const settings = {
     'number',
   )('How the next page is found.', 'none'),
   'paging.pointer': pointer(
-    'Where the next link or cursor is in an answer, or the id in an item.',
+    'A JSON pointer to the next link or cursor in a response. With `paging=last-item`, it points to the id within an item.',
     null,
   ),
   'paging.first': setting.string(
-    'The first `${page}`. The default is 0 for `offset`, 1 for `number`, and otherwise empty.',
+    'The value of `${page}` for the first page. The default is 0 for `offset`, 1 for `number`, and otherwise empty.',
     null,
   ),
   'paging.size': setting.positive(
-    'For `number`: the items of a full page. A shorter one is the last.',
+    'The number of items on a full page, for `paging=number`. A page with fewer items is treated as the last page.',
     null,
   ),
   'poll.mode': setting.oneOf('new', 'all')(
-    'Whether a poll goes on after the last item, or reads everything again. Without paging it is `all`.',
+    'Whether each poll continues after the last item that was read (`new`), or reads all items again (`all`). Without paging, the mode is always `all`.',
     'new',
   ),
-  'poll.interval.ms': setting.positive('The pause after the last page.', 60_000),
+  'poll.interval.ms': setting.positive(
+    'How long to wait after the last page before polling again.',
+    60_000,
+  ),
   ...apiSettings,
 };
 

@@ -32,21 +32,27 @@ const nonEmptySecret = setting.parsed((text) => {
 
 const settings = {
   topic: setting.string('The topic to write to.'),
-  port: setting.int('The port.'),
-  host: setting.string('Use `0.0.0.0` for senders on other machines.', '127.0.0.1'),
+  port: setting.int('The port to listen on.'),
+  host: setting.string(
+    'The address to listen on. Use `0.0.0.0` to accept senders on other machines.',
+    '127.0.0.1',
+  ),
   format: payloadFormat('How the body becomes the value.', 'json'),
-  'key.header': setting.string('The request header that is the key.', null),
+  'key.header': setting.string('The request header whose value becomes the record key.', null),
   'copy.headers': setting.list('The request headers that become headers of the record.', ''),
-  'bearer.token': nonEmptySecret('Senders must have this bearer token.', null),
+  'bearer.token': nonEmptySecret('The bearer token that senders must present.', null),
   'signature.secret': nonEmptySecret(
     'Senders must sign the body with HMAC-SHA256 and this secret.',
     null,
   ),
   'signature.header': setting.string(
-    'Where the signature is, in hex or Base64.',
+    'The request header that contains the signature, in hex or Base64.',
     'X-Hub-Signature-256',
   ),
-  'max.body.bytes': setting.positive('A larger request is refused.', 524_288),
+  'max.body.bytes': setting.positive(
+    'The maximum size of a request body. A larger request is refused.',
+    524_288,
+  ),
   ...tlsSettings,
 };
 

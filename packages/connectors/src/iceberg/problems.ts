@@ -8,7 +8,7 @@ export const tableFailed = problemKind({
   severity: 'stalled',
   subject,
   meaning:
-    'A table cannot be opened or written. The other tables of the task go on. If the cause is known, a second problem has its code.',
+    'A table cannot be opened or written. The task continues with its other tables. If the cause is known, it is reported as a second problem with its own code.',
   advice: 'The sink keeps trying, and goes on at the offsets in the table.',
 });
 
@@ -25,7 +25,7 @@ export const tableRewritten = problemKind({
   code: 'iceberg.rewriting',
   severity: 'stalled',
   subject,
-  meaning: 'A column of numbers needs another type, and the table is being written again.',
+  meaning: 'A numeric column needs a different type, so the sink is rewriting the table.',
   advice: 'New records follow when that is done.',
 });
 
@@ -33,7 +33,8 @@ export const lagUnknown = problemKind({
   code: 'iceberg.lag-unknown',
   severity: 'remark',
   subject,
-  meaning: "The sink cannot read the topic's offsets, or store its own in its group.",
+  meaning:
+    "The sink cannot read the topic's offsets, or cannot commit its own offsets to its consumer group.",
   advice: 'Check the brokers, and that the sink may read its group.',
 });
 
@@ -41,7 +42,8 @@ export const upkeepFailed = problemKind({
   code: 'iceberg.upkeep-failed',
   severity: 'remark',
   subject,
-  meaning: 'Small files cannot be merged, or old ones deleted. The table still gets its records.',
+  meaning:
+    'The sink cannot merge small files or delete old files. It still writes new records to the table.',
   advice:
     'Check that the sink may list, read and delete in the store. It tries again within a minute.',
 });
@@ -60,7 +62,7 @@ export const notErased = problemKind({
   severity: 'stalled',
   subject,
   meaning:
-    'Deleted rows should have left the store, but a tag, a branch, a property of the table or its catalog keeps older snapshots. The table still gets its records.',
+    "Deleted rows should have been erased from the store by now, but a tag, a branch, a table property or the table's catalog keeps older snapshots. The sink still writes new records to the table.",
   advice: 'Remove or change what the message names. The sink then erases the rows by itself.',
 });
 
@@ -69,7 +71,7 @@ export const propertyNotFollowed = problemKind({
   severity: 'remark',
   subject,
   meaning:
-    'A property of a table asks for a tuning of its files that the sink does not have, such as Bloom filters.',
+    'A table property asks for a file optimization that the sink does not support, such as Bloom filters.',
   advice: 'The rows are right. The files get that tuning when an engine compacts them.',
 });
 
@@ -111,7 +113,7 @@ export const rowsInDoubt = problemKind({
   code: 'iceberg.rows-in-doubt',
   severity: 'data-in-doubt',
   subject,
-  meaning: 'A table may lack rows of its topic, or have rows that the topic has not.',
+  meaning: 'A table may lack rows of its topic, or contain rows that are not in the topic.',
   advice:
     'Compare them with odradek iceberg verify, for a captured table with --source, whose odradek connect snapshot then repairs the rows. Or write the topic to a new table.',
 });
@@ -120,7 +122,8 @@ export const tableReplaced = problemKind({
   code: 'iceberg.table-replaced',
   severity: 'data-in-doubt',
   subject,
-  meaning: 'The sink has found another table, or none, in the place of the one that it wrote.',
+  meaning:
+    'The table that the sink was writing to is missing, or was replaced by a different table.',
   advice:
     'A new table has only the records that the topic still has. If you did not drop or move the table, check that all workers see the same directory.',
 });
@@ -130,6 +133,6 @@ export const tableRewound = problemKind({
   severity: 'remark',
   subject,
   meaning:
-    'A failover has lost records that a table had. The table has returned to its last snapshot without them, and goes on from there. This remark ends when the task restarts.',
+    'A failover has lost records that a table already contained. The sink has rewound the table to its last snapshot without those records, and resumes from there. This remark ends when the task restarts.',
   advice: 'Nothing needs to be done. Earlier snapshots have the lost rows until they expire.',
 });

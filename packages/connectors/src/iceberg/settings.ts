@@ -13,38 +13,47 @@ const registryUrl = registrySettings['schema.registry.url'].parse;
 
 export const icebergSettings = {
   'iceberg.tables': setting.parsed(parseTable)(
-    'The table, as `NAMESPACE.NAME`. `${topic}` is the topic in lower case, with `_` for each `.` and `-`.',
+    'The table to write to, as `NAMESPACE.NAME`. `${topic}` is replaced by the topic name in lower case, with each `.` and `-` changed to `_`.',
     `topics.${TOPIC_VARIABLE}`,
   ),
   'iceberg.catalog.type': setting.oneOf('hadoop', 'rest')(
-    '`hadoop` keeps tables in a directory or bucket, without a server. By default it is `rest` if there is an `iceberg.catalog.uri`.',
+    'The type of catalog. `hadoop` keeps tables in a directory or bucket, without a server. The default is `rest` if `iceberg.catalog.uri` is set, and otherwise `hadoop`.',
     null,
   ),
   'iceberg.catalog.warehouse': setting.string(
-    'For `hadoop`, an absolute path or [a place in S3, Google Cloud Storage or Azure](stores.md). For `rest`, the name that the server expects, if any.',
+    'The warehouse. For `hadoop`, this is an absolute path or [a location in S3, Google Cloud Storage or Azure](stores.md). For `rest`, it is the warehouse name that the server expects, if any.',
     null,
   ),
-  'iceberg.catalog.uri': httpUrl('The REST catalog, without `/v1`.', null),
+  'iceberg.catalog.uri': httpUrl('The URL of the REST catalog, without `/v1`.', null),
   'iceberg.catalog.kind': setting.oneOf(...catalogKinds)(
-    'Whose [login and restrictions](catalogs.md) apply. By default that follows from the address.',
+    "The kind of catalog, which determines the [login and restrictions](catalogs.md) that apply. By default, the kind is detected from the catalog's URL.",
     null,
   ),
   'iceberg.catalog.credential': setting.password(
-    '`CLIENT_ID:SECRET`, to get tokens with OAuth 2.',
+    'The client credentials with which the sink requests OAuth 2 tokens, as `CLIENT_ID:SECRET`.',
     null,
   ),
   'iceberg.catalog.oauth2-server-uri': httpUrl(
-    "Where to get them; by default the catalog's `/v1/oauth/tokens`, and for Unity Catalog `/oidc/v1/token`.",
+    "The URL from which OAuth 2 tokens are requested. The default is the catalog's `/v1/oauth/tokens`, or `/oidc/v1/token` for Unity Catalog.",
     null,
   ),
   'iceberg.catalog.scope': setting.string(
-    'Their scope; by default that of [the kind of catalog](catalogs.md#logins), or `catalog`.',
+    'The scope of the OAuth 2 tokens. The default is the scope for [the kind of catalog](catalogs.md#logins), or else `catalog`.',
     null,
   ),
-  'iceberg.catalog.audience': setting.string('Their audience.', null),
-  'iceberg.catalog.token': setting.password('A token that does not expire.', null),
-  'iceberg.catalog.rest.auth.basic.username': setting.string('For basic authentication.', null),
-  'iceberg.catalog.rest.auth.basic.password': setting.password("That user's password.", ''),
+  'iceberg.catalog.audience': setting.string('The audience of the OAuth 2 tokens.', null),
+  'iceberg.catalog.token': setting.password(
+    'A fixed token for the catalog, which must not expire.',
+    null,
+  ),
+  'iceberg.catalog.rest.auth.basic.username': setting.string(
+    'The user name for basic authentication with the catalog.',
+    null,
+  ),
+  'iceberg.catalog.rest.auth.basic.password': setting.password(
+    'The password for basic authentication with the catalog.',
+    '',
+  ),
   'iceberg.catalog.rest.auth.type': setting.oneOf(
     'oauth2',
     'basic',
@@ -52,46 +61,64 @@ export const icebergSettings = {
     'sigv4',
     'google',
   )(
-    "`sigv4` signs requests as Amazon demands, and `google` sends a token of Google. By default Amazon's and Google's catalogs get those. The other values leave the login to the settings above.",
+    "How the sink authenticates with the catalog. `sigv4` signs requests as Amazon requires, and is the default for Amazon's catalogs. `google` sends a Google token, and is the default for Google's catalogs. With the other values, the settings above determine the login.",
     null,
   ),
-  'iceberg.catalog.rest.sigv4-enabled': setting.boolean('An older name for `sigv4`.', null),
+  'iceberg.catalog.rest.sigv4-enabled': setting.boolean(
+    'An older way to set `iceberg.catalog.rest.auth.type=sigv4`.',
+    null,
+  ),
   'iceberg.catalog.rest.signing-name': setting.string(
-    'The service in the signature; by default `glue` or `s3tables` for those catalogs, and otherwise `execute-api`.',
+    'The service name in the SigV4 signature. The default is `glue` for Glue, `s3tables` for S3 Tables, and otherwise `execute-api`.',
     null,
   ),
   'iceberg.catalog.rest.signing-region': setting.string(
-    "The region in the signature; by default that of the catalog's address, or else that of the bucket.",
+    "The region in the SigV4 signature. The default is the region in the catalog's URL, or else the region of the bucket.",
     null,
   ),
   'iceberg.catalog.rest.access-key-id': setting.string(
-    "The key that signs; by default `iceberg.catalog.s3.access-key-id`, or else [the worker's](../connect/connectors/s3.md#credentials).",
+    "The id of the access key that signs catalog requests. The default is `iceberg.catalog.s3.access-key-id`, or else [the worker's credentials](../connect/connectors/s3.md#credentials).",
     null,
   ),
-  'iceberg.catalog.rest.secret-access-key': setting.password('The secret of that key.', null),
-  'iceberg.catalog.rest.session-token': setting.password('Its session token.', null),
-  'iceberg.catalog.s3.endpoint': httpUrl("The server of the bucket, if it is not Amazon's.", null),
+  'iceberg.catalog.rest.secret-access-key': setting.password(
+    'The secret key that belongs to `iceberg.catalog.rest.access-key-id`.',
+    null,
+  ),
+  'iceberg.catalog.rest.session-token': setting.password(
+    'The session token that belongs to `iceberg.catalog.rest.access-key-id`.',
+    null,
+  ),
+  'iceberg.catalog.s3.endpoint': httpUrl(
+    'The URL of the object store, if it is not Amazon S3.',
+    null,
+  ),
   'iceberg.catalog.client.region': setting.string(
-    'Its region; by default `AWS_REGION`, or `us-east-1`.',
+    'The region of the bucket. The default is `AWS_REGION`, or else `us-east-1`.',
     null,
   ),
   'iceberg.catalog.s3.access-key-id': setting.string(
-    "By default the catalog's credentials for the table are used, or else [the worker's](../connect/connectors/s3.md#credentials).",
+    "The access key id for the bucket. By default, the sink uses the catalog's credentials for the table, or else [the worker's credentials](../connect/connectors/s3.md#credentials).",
     null,
   ),
-  'iceberg.catalog.s3.secret-access-key': setting.password('The secret of that key.', null),
-  'iceberg.catalog.s3.session-token': setting.password('Its session token.', null),
+  'iceberg.catalog.s3.secret-access-key': setting.password(
+    'The secret key that belongs to `iceberg.catalog.s3.access-key-id`.',
+    null,
+  ),
+  'iceberg.catalog.s3.session-token': setting.password(
+    'The session token that belongs to `iceberg.catalog.s3.access-key-id`.',
+    null,
+  ),
   ...storeSettings,
   'iceberg.control.commit.interval-ms': setting.positive(
     "The longest time that a record waits for a commit. Apache's default is 300000.",
     60_000,
   ),
   'iceberg.tables.default-partition-by': setting.parsed(parsePartitionTerms)(
-    'Such as `day(placedAt), bucket(customer, 16)`; empty for none. A change applies to new files. By default a table keeps its own, and a new one has `day(_timestamp)` unless it keeps the latest rows or is in Unity Catalog.',
+    'How the table is partitioned, such as `day(placedAt), bucket(customer, 16)`. An empty value means no partitioning. A change applies to new files. By default, an existing table keeps its partitioning, and a new table is partitioned by `day(_timestamp)` unless it is a latest-row table or is in Unity Catalog.',
     null,
   ),
   'iceberg.tables.upsert-mode-enabled': setting.boolean(
-    'Whether the table has the latest row of each key. By default it does for a compacted topic and for change events.',
+    'Whether the table keeps only the latest row of each key. This is the default for a compacted topic and for change events.',
     null,
   ),
   'iceberg.tables.auto-create-enabled': setting.boolean(
@@ -99,27 +126,27 @@ export const icebergSettings = {
     true,
   ),
   'iceberg.tables.auto-create-location': setting.string(
-    "With a REST catalog, a new table is at `NAMESPACE/NAME` below this location, such as `s3://lake/kafka`. By default the catalog chooses, and in Glue the table is below its database's location.",
+    "With a REST catalog, a new table is created at `NAMESPACE/NAME` below this location, such as `s3://lake/kafka`. By default, the catalog chooses the location. In Glue, the default is below the location of the table's database.",
     null,
   ),
   'iceberg.tables.evolve-schema-enabled': setting.boolean(
-    "With false, fields without a column are left out, and no type changes. Apache's default is false.",
+    "Whether the table's schema evolves with the records. With `false`, fields that have no column are omitted, and no column changes its type. Apache's default is false.",
     true,
   ),
   'iceberg.tables.excluded-columns': setting.list(
-    'The fields that get no column, such as `email, address.street, lines[].note, _headers`. A column that the table has already is dropped.',
+    'The fields that get no column, such as `email, address.street, lines[].note, _headers`. If the table already has a column for such a field, the column is dropped.',
     '',
   ),
   'iceberg.tables.included-columns': setting.list(
-    'The new fields that may get a column in a table with excluded fields. Any other new field stops such a table.',
+    'The new fields that may get a column in a table with excluded fields. If any other new field appears, the sink stops writing to such a table.',
     '',
   ),
   'iceberg.tables.erase-within-ms': setting.positive(
-    'The longest time for which a deleted row or a dropped column stays in any file. By default that is 15 days, unless the table keeps its snapshots for longer. If it is set, such a table has a problem.',
+    "The longest time for which a deleted row or a dropped column stays in any file. The default is 15 days, unless the table keeps its snapshots for longer. If you set this limit and the table's snapshots keep deleted rows beyond it, the sink reports the problem `iceberg.not-erased`.",
     null,
   ),
   'iceberg.tables.erase-request': setting.string(
-    'Each new value erases all deleted rows at once, and with them all earlier snapshots. `odradek iceberg erase` sets it.',
+    'Whenever this value changes, the sink immediately erases all deleted rows and all earlier snapshots. `odradek iceberg erase` sets this value.',
     null,
   ),
   'iceberg.offset.reset': setting.oneOf(
@@ -127,15 +154,15 @@ export const icebergSettings = {
     'earliest',
     'by-time',
   )(
-    "Where to go on if the topic is not the one of the table's offsets. With `none`, the table waits.",
+    "Where to resume if the table's offsets do not apply to the topic, for example because the topic was recreated. `earliest` adds all records of the topic, and `by-time` adds the records that are later than the table's last record. With `none`, the sink waits and does not write to the table.",
     'none',
   ),
   'buffer.memory': setting.positive(
-    "For rows that are not compressed yet, in bytes. A task's tables share it, but each has at least 4 MiB.",
+    'The memory for rows that are not compressed yet, in bytes. The tables of a task share this memory, but each table gets at least 4 MiB.',
     33_554_432,
   ),
   'schema.registry.url': setting.parsed(registryUrl, 'LIST')(
-    'For records with schemas. By default `value.converter.schema.registry.url` is used, like the other settings of the registry.',
+    'The URL of the schema registry, for records that have schemas. The default is `value.converter.schema.registry.url`. The other registry settings also default to those of the value converter.',
     null,
   ),
   'basic.auth.user.info': registrySettings['basic.auth.user.info'],

@@ -8,31 +8,31 @@ export const storeSettings = {
     null,
   ),
   'iceberg.catalog.gcp.auth.credentials-json': setting.password(
-    'The content of such a file, instead of its path.',
+    "The content of a Google service account's key file, as an alternative to the path of the file.",
     null,
   ),
   'iceberg.catalog.gcs.oauth2.token': setting.password(
-    "A token for Google's store, which is not renewed.",
+    'A token for Google Cloud Storage. The sink does not renew this token.',
     null,
   ),
   'iceberg.catalog.gcs.service.host': httpUrl(
-    "A private endpoint or an emulator of Google's store.",
+    'The URL of a private endpoint or an emulator of Google Cloud Storage.',
     null,
   ),
   'iceberg.catalog.gcs.no-auth': setting.boolean(
-    'Whether requests to it have no token, as for an emulator.',
+    'Whether requests to Google Cloud Storage are sent without a token, for example to an emulator.',
     false,
   ),
   'iceberg.catalog.adls.auth.shared-key.account.name': setting.string(
-    "The storage account in Azure that the following key belongs to; by default the table's.",
+    "The Azure storage account that the shared key belongs to. The default is the table's account.",
     null,
   ),
   'iceberg.catalog.adls.auth.shared-key.account.key': setting.password(
-    "Its key. By default [a signature](stores.md#azure) of the sink or of the catalog is used, or else the worker's credentials.",
+    "The shared key of the Azure storage account. By default, the sink uses [a shared access signature](stores.md#azure) from its own settings or from the catalog, or else the worker's credentials.",
     null,
   ),
   'iceberg.catalog.adls.token': setting.password(
-    'A token of Microsoft Entra for Azure, which is not renewed.',
+    'A Microsoft Entra token for Azure. The sink does not renew this token.',
     null,
   ),
 };

@@ -9,10 +9,10 @@ export const debeziumSettings = {
   'connection.username': connectionSettings['connection.user'],
   'connection.password': connectionSettings['connection.password'],
   'collection.name.format': setting.string(
-    'The table: by default `${topic}`, with `_` for its dots. `${source.table}`, `${source.schema}` and `${source.db}` are from the event.',
+    'The name of the table to write to. The default is `${topic}`, with each dot replaced by `_`. `${source.table}`, `${source.schema}` and `${source.db}` are taken from the change event.',
     null,
   ),
-  'table.name.format': setting.string('Its older name.', '${topic}'),
+  'table.name.format': setting.string('The older name of `collection.name.format`.', '${topic}'),
   'insert.mode': sinkSettings['insert.mode'],
   'primary.key.mode': sinkSettings['pk.mode'],
   'primary.key.fields': sinkSettings['pk.fields'],
@@ -26,20 +26,20 @@ export const debeziumSettings = {
     'none',
   ),
   'field.include.list': setting.list('The fields to write, as `FIELD` or `TOPIC:FIELD`.', ''),
-  'field.exclude.list': setting.list('The fields to leave out, in the same form.', ''),
+  'field.exclude.list': setting.list('The fields to omit, as `FIELD` or `TOPIC:FIELD`.', ''),
   'quote.identifiers': setting.boolean(
-    'Whether names keep their case in PostgreSQL. Otherwise they are in lower case there.',
+    'Whether table and column names keep their case in PostgreSQL. With `false`, they are converted to lower case for PostgreSQL.',
     false,
   ),
   'use.time.zone': timeZoneSetting,
   'order.table': sinkSettings['order.table'],
   'unavailable.value.placeholder': sinkSettings['unavailable.value.placeholder'],
-  'batch.size': setting.positive('The most records in one transaction.', 500),
+  'batch.size': setting.positive('The maximum number of records in one transaction.', 500),
   'flush.max.retries': setting.int(
-    'How often a failed write is repeated before the task fails.',
+    'How many times a failed write is retried before the task fails.',
     5,
   ),
-  'flush.retry.delay.ms': setting.int('The pause before each repetition.', 1000),
+  'flush.retry.delay.ms': setting.int('The delay before each retry.', 1000),
 };
 
 export type DebeziumConfig = ConfigOf<typeof debeziumSettings>;

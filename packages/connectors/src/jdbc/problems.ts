@@ -8,7 +8,7 @@ export const tableSetAside = problemKind({
   severity: 'stalled',
   subject: 'table',
   meaning:
-    'A record cannot be written to its table. It waits in its topic with the later records of its partition, while the other partitions go on.',
+    'A record cannot be written to its table. That record and the later records of its partition wait in the topic, while the sink continues with the other partitions.',
   advice:
     'Once the cause is removed, the table catches up by itself. Do so before the topic deletes the records, or leave the topic out. To skip single bad records, set errors.tolerance=all.',
 });
@@ -18,7 +18,7 @@ export const tableWithoutKey = problemKind({
   severity: 'stalled',
   subject: 'topic',
   meaning:
-    'The change events of a table have no key, which an upsert needs. The other tables go on.',
+    'The change events of a table have no key, which an upsert needs. The sink continues with the other tables.',
   advice:
     'Give the table a primary key at the source: it is copied with the snapshot that follows. If it only gets inserts, you can instead leave the topic out, and copy it by a second sink with insert.mode=insert.',
 });
@@ -28,7 +28,7 @@ export const rowsAwaited = problemKind({
   severity: 'stalled',
   subject: 'table',
   meaning:
-    'Updates lack an unchanged long value, and the copy has no such row. They wait for its delete, or for the whole row.',
+    'Updates lack an unchanged long value, and the copy does not have the row that they update. These updates wait until the row is deleted, or until the whole row arrives.',
   advice: 'If this lasts, run odradek connect snapshot for the source table.',
 });
 
@@ -36,7 +36,7 @@ export const valuesChanged = problemKind({
   code: 'jdbc.values-changed',
   severity: 'data-in-doubt',
   subject: 'column',
-  meaning: 'A column has taken values that it does not store exactly.',
+  meaning: 'A column has accepted values that it does not store exactly.',
   advice:
     'Unless you want that, give it a type that holds them, and take a snapshot of the source.',
 });
@@ -46,7 +46,7 @@ export const olderRowsLackValues = problemKind({
   severity: 'data-in-doubt',
   subject: 'table',
   meaning:
-    'The sink has added a column for which the source has values in all rows, and older rows of the copy have null. It ends when none has.',
+    'The sink has added a column that has a value in every row of the source, but is null in older rows of the copy. This problem ends when no such row remains.',
   advice: 'Unless a backfill or a snapshot is under way, take a snapshot of the source.',
 });
 
@@ -55,7 +55,7 @@ export const columnNotFilled = problemKind({
   severity: 'remark',
   subject: 'table',
   meaning:
-    "Records no longer have a field whose column has a default. Readers cannot tell that from the source's values.",
+    'Records no longer have a field whose column has a default value. Readers of the copy cannot distinguish that default from values that came from the source.',
   advice: 'Drop the column or its default.',
 });
 
@@ -64,7 +64,7 @@ export const rowsMissing = problemKind({
   severity: 'data-in-doubt',
   subject: 'table',
   meaning:
-    'A copy may lack rows: it was dropped, replaced or begun in the middle of its topic, or a delete or truncate event has removed too much.',
+    'A copy may lack rows, because it was dropped or replaced, because the sink started in the middle of the topic, or because a delete or truncate event has removed too many rows.',
   advice: `${VERIFY}. If it differs, take a snapshot of the source, or reset the offsets of this connector.`,
 });
 
@@ -89,7 +89,7 @@ export const keysOutOfOrder = problemKind({
   severity: 'data-in-doubt',
   subject: 'topic',
   meaning:
-    'The schema of the keys has changed in a topic with several partitions. That moves keys to other partitions, and those have no order among each other.',
+    'The key schema has changed in a topic with several partitions. The change moves keys to other partitions, and records in different partitions have no defined order.',
   advice:
     'Set order.table and tasks.max=1, reset the offsets of this connector, and acknowledge this problem. Only the last is needed if the sink had written all records with the former schema before the first with the new one, and never reads them again.',
 });
@@ -108,7 +108,7 @@ export const nestedFieldSplit = problemKind({
   severity: 'data-in-doubt',
   subject: 'column',
   meaning:
-    'A field in a column of JSON was renamed, and some rows have another name for it than the sink now writes. It ends when none has.',
+    'A field in a JSON column was renamed, and some rows use a different name for the field than the sink now writes. This problem ends when no such row remains.',
   advice:
     'Reset the offsets of this connector. Empty the table first if the column is part of its key, or if the sink only inserts. If the topic no longer has those records, rename the member in the JSON of those rows instead.',
 });
@@ -118,7 +118,7 @@ export const keyValueRenamed = problemKind({
   severity: 'data-in-doubt',
   subject: 'column',
   meaning:
-    'A value of a Protobuf enum in the key was renamed, and some rows have its former name. Records with the new name neither update nor delete those rows. It ends when no row has the former name.',
+    'A value of a Protobuf enum in the key was renamed, and some rows have its former name. Records with the new name neither update nor delete those rows. This problem ends when no row has the former name.',
   advice:
     'Once all producers use the new name, pause the connector. Delete each row with the former name that also exists with the new one, or whose key was deleted since, and give the others the new name.',
 });
@@ -128,7 +128,7 @@ export const versionsUnread = problemKind({
   severity: 'remark',
   subject: 'subject',
   meaning:
-    'The registry refuses the versions of a subject, so the sink may take a renamed field for a new one, and does not know the defaults of newer fields.',
+    'The registry refuses to return the versions of a subject, so the sink may mistake a renamed field for a new field, and does not know the defaults of newer fields.',
   advice: "Let the converter's user read the subject, and restart the task.",
 });
 
@@ -160,7 +160,7 @@ export const tlsParameterIgnored = problemKind({
 export const tablesUnclear = problemKind({
   code: 'jdbc.tables-unclear',
   severity: 'stalled',
-  meaning: 'The source finds no table to read, or two that share a topic.',
+  meaning: 'The source finds no table to read, or finds two tables that would share a topic.',
   advice: 'Name the tables in table.whitelist, with their schemas if necessary.',
 });
 
@@ -168,7 +168,8 @@ export const rowsNotPolled = problemKind({
   code: 'jdbc.rows-not-polled',
   severity: 'data-in-doubt',
   subject: 'table',
-  meaning: 'The source passes over rows, because of their ids or times. It ends with its cause.',
+  meaning:
+    'The source skips rows because of their ids or timestamps. This problem ends when its cause is gone.',
   advice: 'Check the column by which the table is polled.',
 });
 
@@ -177,7 +178,7 @@ export const offsetOutdated = problemKind({
   severity: 'data-in-doubt',
   subject: 'table',
   meaning:
-    'The source goes on at its offset, although its table, query, database or topic is another one.',
+    'The source continues from its stored offset, although its table, query, database or topic has changed.',
   advice: 'To send all rows again, stop the connector and delete its offsets.',
 });
 
@@ -185,6 +186,6 @@ export const sentAsNull = problemKind({
   code: 'jdbc.sent-as-null',
   severity: 'data-lost',
   subject: 'column',
-  meaning: 'The source has sent null for values that Connect has no form for.',
+  meaning: "The source has sent null for values that Connect's types cannot represent.",
   advice: 'Cast the column to text in a query to keep them.',
 });

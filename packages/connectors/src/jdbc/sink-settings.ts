@@ -7,22 +7,25 @@ import { Placeholder } from './placeholders.ts';
 export const sinkSettings = {
   ...connectionSettings,
   'table.name.format': setting.string(
-    'The table. A dot in this setting separates a schema from it; one in a topic does not.',
+    'The name of the table to write to. A dot in this setting separates the schema name from the table name, but a dot in a topic name does not.',
     '${topic}',
   ),
   'insert.mode': setting.oneOf(
     'insert',
     'upsert',
     'update',
-  )('With `insert`, a record may be written twice after a crash.', 'insert'),
+  )('How rows are written. With `insert`, a record may be written twice after a crash.', 'insert'),
   'pk.mode': setting.oneOf(
     'none',
     'kafka',
     'record_key',
     'record_value',
-  )('Where the primary key is. `kafka` is topic, partition and offset.', 'none'),
+  )(
+    "Where the primary key comes from. `kafka` uses the record's topic, partition and offset.",
+    'none',
+  ),
   'pk.fields': setting.list(
-    'The fields of the primary key, by default all; or the column for a key that is no struct.',
+    "The fields that form the primary key, by default all fields. If the record key is not a struct, this is the name of the key's column.",
     '',
   ),
   'fields.whitelist': setting.list('The fields of the value to write, by default all.', ''),
@@ -30,14 +33,14 @@ export const sinkSettings = {
   'auto.create': setting.boolean('Whether a missing table is created.', false),
   'auto.evolve': setting.boolean('Whether missing columns are added.', false),
   'order.table': setting.string(
-    'A table that the sink creates for the time of each key, so that the newest record wins also across partitions.',
+    "The name of a table that the sink creates to store the timestamp of each key's last record, so that the newest record wins even if a key's records are in different partitions.",
     '',
   ),
   'unavailable.value.placeholder': setting.parsed((text) => new Placeholder(text))(
-    'What a change event has for a long value that is unchanged. Upserts and updates leave such a column alone.',
+    'The placeholder that a change event contains instead of a long value that has not changed. Upserts and updates do not change a column whose value is this placeholder.',
     UNCHANGED,
   ),
-  'batch.size': setting.positive('The most records in one transaction.', 3000),
+  'batch.size': setting.positive('The maximum number of records in one transaction.', 3000),
   ...attemptSettings,
 };
 

@@ -10,28 +10,28 @@ export const sourceSettings = {
     'timestamp',
     'timestamp+incrementing',
   )('How new rows are recognized. `bulk` reads all rows at each poll.'),
-  'incrementing.column.name': setting.string('A column of unique, growing integers.', ''),
+  'incrementing.column.name': setting.string('A column of unique, increasing integers.', ''),
   'timestamp.column.name': setting.list(
-    'Columns with the time of the last change. The first that is not null counts.',
+    "The columns that hold the time of a row's last change. The first column that is not null is used.",
     '',
   ),
   'timestamp.delay.interval.ms': setting.int(
-    'How old a time must be before its row is read. Make it longer than your transactions.',
+    "How old a row's timestamp must be before the row is read. Set this to more than the duration of your longest transaction.",
     0,
   ),
   'table.whitelist': setting.list('The tables and views to read, by default all tables.', ''),
   'table.blacklist': setting.list('Tables to leave out.', ''),
   'table.types': setting.list(
-    'What is read without table.whitelist: `TABLE`, `VIEW` or both.',
+    'The types of tables to read if `table.whitelist` is not set: `TABLE`, `VIEW` or both.',
     'TABLE',
   ),
   query: setting.string('A query to read instead of tables.', ''),
   'topic.prefix': setting.string(
-    'Goes before the name of each table. For a query, it is the topic.',
+    'The prefix that is added to the name of each table to form its topic name. With `query`, this is the whole topic name.',
     '',
   ),
   'poll.interval.ms': setting.positive('The pause between polls.', 5000),
-  'batch.max.rows': setting.positive('The most rows in one batch.', 1000),
+  'batch.max.rows': setting.positive('The maximum number of rows in one batch.', 1000),
   'numeric.mapping': numericMappingSetting,
 };
 

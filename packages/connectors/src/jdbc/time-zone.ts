@@ -41,6 +41,6 @@ export class TimeZone {
 }
 
 export const timeZoneSetting = setting.parsed((text) => new TimeZone(text))(
-  'The zone of times in columns that have none, such as `Asia/Tokyo`.',
+  'The time zone of the values in columns that store no time zone, such as `Asia/Tokyo`.',
   'UTC',
 );

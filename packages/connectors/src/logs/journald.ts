@@ -17,11 +17,20 @@ const valueSchema = schemas.map(schemas.string, schemas.string);
 
 const settings = {
   topic: setting.string('The topic to write to.', 'journal'),
-  units: setting.list('Only the entries of these units.', ''),
-  priority: setting.string('Only entries that are at least this severe, such as `warning`.', null),
-  directory: setting.string("A directory of journal files, instead of the system's.", null),
+  units: setting.list('If this is set, only the entries of these systemd units are read.', ''),
+  priority: setting.string(
+    'If this is set, only entries with at least this severity are read, such as `warning`.',
+    null,
+  ),
+  directory: setting.string(
+    'A directory of journal files to read instead of the system journal.',
+    null,
+  ),
   start: setting.oneOf('earliest', 'latest')('Where to start without a stored offset.', 'earliest'),
-  'max.message.bytes': setting.positive('A longer entry stops the task.', 8_388_608),
+  'max.message.bytes': setting.positive(
+    'The maximum size of a journal entry. A longer entry stops the task.',
+    8_388_608,
+  ),
 };
 
 type Task = SourceTask<ConfigOf<typeof settings>>;

@@ -26,12 +26,12 @@ const settings = {
   topic: setting.string('The topic to write to.', 'syslog'),
   'syslog.listener': setting.oneOf('UDP', 'TCP', 'TLS')('The transport.', 'UDP'),
   'syslog.listen.address': setting.string(
-    'Use `0.0.0.0` for senders on other machines.',
+    'The address to listen on. Use `0.0.0.0` to accept senders on other machines.',
     '127.0.0.1',
   ),
-  'syslog.port': setting.int('The port.', 5514),
+  'syslog.port': setting.int('The port to listen on.', 5514),
   'max.message.bytes': setting.positive(
-    'A connection that sends a longer message is closed.',
+    'The maximum size of a message. A connection that sends a longer message is closed.',
     65_536,
   ),
   ...tlsSettings,

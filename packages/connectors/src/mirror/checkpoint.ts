@@ -31,20 +31,23 @@ export const mirrorCheckpoint = sourceConnector({
   settings: {
     ...mirrorSettings,
     groups: patterns(
-      'The groups, as regular expressions. They are listed for each checkpoint.',
+      'The consumer groups whose offsets are translated, as regular expressions. The list of groups is refreshed for each checkpoint.',
       '.*',
     ),
     'groups.exclude': patterns('The groups to leave out.', 'console-consumer-.*, connect-.*, __.*'),
     'emit.checkpoints.enabled': setting.boolean(
-      'Write the translated offsets to `SOURCE.checkpoints.internal`.',
+      'Whether the translated offsets are written to the topic `SOURCE.checkpoints.internal`.',
       true,
     ),
-    'emit.checkpoints.interval.seconds': setting.int('How often.', 60),
+    'emit.checkpoints.interval.seconds': setting.int('How often checkpoints are written.', 60),
     'sync.group.offsets.enabled': setting.boolean(
-      'Also commit them in the target, while a group has no members there.',
+      "Whether the translated offsets are also committed in the target cluster. A group's offsets are committed only while the group has no members there.",
       false,
     ),
-    'sync.group.offsets.interval.seconds': setting.int('How often.', 60),
+    'sync.group.offsets.interval.seconds': setting.int(
+      'How often the translated offsets are committed in the target cluster.',
+      60,
+    ),
     'checkpoints.topic.replication.factor': replicationFactor,
   },
 

@@ -10,8 +10,8 @@ export const mirrorHeartbeat = sourceConnector({
   summary: 'Writes the time to the topic `heartbeats`, whose copies show that mirroring works.',
   settings: {
     ...flowSettings,
-    'emit.heartbeats.enabled': setting.boolean('Whether to write them.', true),
-    'emit.heartbeats.interval.seconds': setting.int('How often.', 1),
+    'emit.heartbeats.enabled': setting.boolean('Whether heartbeats are written.', true),
+    'emit.heartbeats.interval.seconds': setting.int('How often a heartbeat is written.', 1),
     'heartbeats.topic.replication.factor': replicationFactor,
   },
   hasRawRecords: true,

@@ -63,7 +63,7 @@ export const recordsSkipped = problemKind({
   severity: 'data-lost',
   subject: 'partition',
   meaning:
-    'The target does not accept some records, because of their size, timestamp or missing key. The later records are mirrored.',
+    'The target does not accept some records, because of their size, their timestamp or a missing key. Later records are still mirrored.',
   advice:
     'The source still has them. To get them, change the setting that refuses them, and delete the copy, which is then filled again. Then acknowledge this problem.',
 });

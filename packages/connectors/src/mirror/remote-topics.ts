@@ -23,31 +23,40 @@ import { mirrorSettings, patterns, replicationFactor } from './settings.ts';
 export const topicSettings = {
   ...mirrorSettings,
   'topics.append': patterns(
-    'The topics that are mirrored even if their copies have records from elsewhere.',
+    'The topics to mirror even if their copies already contain records that this mirror did not write.',
     null,
   ),
   'replication.factor': replicationFactor,
   'heartbeats.replication.enabled': setting.boolean(
-    'Mirror heartbeats, whatever `topics` says.',
+    'Whether heartbeat topics are mirrored even if `topics` does not match them.',
     true,
   ),
-  'refresh.topics.enabled': setting.boolean('Look for new topics and partitions.', true),
-  'refresh.topics.interval.seconds': setting.int('How often.', 10),
-  'sync.topic.configs.enabled': setting.boolean('Follow changes of the settings of topics.', true),
-  'sync.topic.configs.interval.seconds': setting.int('How often.', 600),
+  'refresh.topics.enabled': setting.boolean(
+    'Whether the connector looks for new topics and partitions.',
+    true,
+  ),
+  'refresh.topics.interval.seconds': setting.int(
+    'How often the connector looks for new topics and partitions.',
+    10,
+  ),
+  'sync.topic.configs.enabled': setting.boolean(
+    'Whether changes to the settings of source topics are applied to their copies.',
+    true,
+  ),
+  'sync.topic.configs.interval.seconds': setting.int('How often topic settings are copied.', 600),
   'config.properties.exclude': patterns(
-    'The settings that are not copied.',
+    'The topic settings that are not copied.',
     String.raw`.*\.replication\.throttled\.replicas, message\.timestamp\..*, unclean\.leader\.election\.enable, min\.insync\.replicas`,
   ),
   'use.defaults.from': setting.oneOf('source', 'target')(
-    'For settings that a topic does not have itself.',
+    'The cluster whose defaults apply to the settings that a source topic does not set itself.',
     'target',
   ),
   'sync.topic.acls.enabled': setting.boolean(
-    'Copy the ACLs of topics, but no right to write.',
+    'Whether the ACLs of topics are copied. Permissions to write are never copied.',
     true,
   ),
-  'sync.topic.acls.interval.seconds': setting.int('How often.', 600),
+  'sync.topic.acls.interval.seconds': setting.int('How often ACLs are copied.', 600),
 };
 
 type Context = ConnectorContext<ConfigOf<typeof topicSettings>>;

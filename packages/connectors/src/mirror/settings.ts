@@ -15,20 +15,23 @@ export const patterns = setting.parsed(
   'LIST',
 );
 
-export const replicationFactor = setting.int("For new topics; -1 takes the cluster's default.", -1);
+export const replicationFactor = setting.int(
+  "The replication factor for new topics. -1 uses the cluster's default.",
+  -1,
+);
 
 export const flowSettings = {
   'source.cluster.alias': setting.string('The name of the source cluster.', 'source'),
   'target.cluster.alias': setting.string('The name of the target cluster.', 'target'),
   'target.cluster.bootstrap.servers': setting.string(
-    "The target, which is the worker's cluster. Security settings have the same prefix.",
+    "The brokers of the target cluster, which is the worker's own cluster. Its security settings also have the prefix `target.cluster.`.",
   ),
 };
 
 export const mirrorSettings = {
   ...flowSettings,
   'source.cluster.bootstrap.servers': setting.string(
-    'The source. Security settings have the same prefix.',
+    'The brokers of the source cluster. Its security settings also have the prefix `source.cluster.`.',
   ),
   enabled: setting.boolean('Whether the connector does anything.', true),
   topics: patterns('The topics to mirror, as regular expressions.', '.*'),
@@ -40,13 +43,16 @@ export const mirrorSettings = {
     DefaultReplicationPolicy: 'prefix',
     IdentityReplicationPolicy: 'identity',
   })('Whether `orders` becomes `SOURCE.orders`, or keeps its name.', 'DefaultReplicationPolicy'),
-  'replication.policy.separator': setting.string('What follows the name of the source.', '.'),
+  'replication.policy.separator': setting.string(
+    'The separator between the name of the source cluster and the topic name.',
+    '.',
+  ),
   'replication.policy.internal.topic.separator.enabled': setting.boolean(
-    'Whether internal topics use it too.',
+    'Whether the names of internal topics also use `replication.policy.separator`.',
     true,
   ),
   'offset-syncs.topic.location': setting.oneOf('source', 'target')(
-    'With `target`, nothing is written to the source.',
+    'The cluster that stores the offset syncs topic. With `target`, nothing is written to the source cluster.',
     'source',
   ),
   'offset-syncs.topic.replication.factor': replicationFactor,

@@ -36,10 +36,13 @@ const SYNC_INTERVAL_MS = 1000;
 const settings = {
   ...topicSettings,
   'emit.offset-syncs.enabled': setting.boolean(
-    'Note where records land, for the translation of offsets.',
+    'Whether the connector writes offset syncs, which record the target offsets of mirrored records and are used to translate the offsets of groups.',
     true,
   ),
-  'offset.lag.max': setting.long('After this many records at the latest.', 100),
+  'offset.lag.max': setting.long(
+    'The maximum number of records of a partition that are mirrored between two offset syncs.',
+    100,
+  ),
 };
 
 type Task = SourceTask<ConfigOf<typeof settings>>;

@@ -29,7 +29,7 @@ const settings = {
     'value',
     'offset',
   )(
-    'Where `_id` comes from: the key or its field `_id`, the key with all its fields, the field `_id` of the value, or `TOPIC+PARTITION+OFFSET`.',
+    "Where a document's `_id` comes from. `key` uses the record key or its field `_id`, `whole-key` uses the key with all its fields, `value` uses the field `_id` of the record value, and `offset` uses `TOPIC+PARTITION+OFFSET`.",
     'key',
   ),
   'delete.on.null.values': setting.boolean(

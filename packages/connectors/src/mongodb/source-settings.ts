@@ -11,22 +11,28 @@ import { mongoUri } from './connection.ts';
 export const sourceSettings = {
   'connection.uri': mongoUri,
   database: setting.string('The database.'),
-  collection: setting.string('The collection, by default all.', null),
-  'topic.prefix': setting.string('Goes before `DATABASE.COLLECTION`, with a dot.', ''),
+  collection: setting.string(
+    'The collection to capture. By default, all collections are captured.',
+    null,
+  ),
+  'topic.prefix': setting.string(
+    'A prefix for topic names, which then have the form `PREFIX.DATABASE.COLLECTION`.',
+    '',
+  ),
   'startup.mode': setting.oneOf('latest', 'copy_existing')(
-    'Whether the first start reports the existing documents as inserts.',
+    'Whether the connector reports the existing documents as inserts when it first starts.',
     'latest',
   ),
   pipeline: setting.parsed(stagesOf)('Aggregation stages for the events, as a JSON array.', '[]'),
   'publish.full.document.only': setting.boolean(
-    'Whether the value is the document instead of the event. A delete is then a tombstone.',
+    'Whether the record value is the document instead of the change event. A delete is then written as a tombstone.',
     false,
   ),
   'output.json.mode': setting.oneOf('relaxed', 'canonical')(
     'The form of Extended JSON. `canonical` keeps the type of every number.',
     'relaxed',
   ),
-  'batch.size': setting.positive('The most events in one batch.', 1000),
+  'batch.size': setting.positive('The maximum number of events in one batch.', 1000),
 };
 
 export type SourceConfig = ConfigOf<typeof sourceSettings>;

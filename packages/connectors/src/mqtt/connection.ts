@@ -20,10 +20,13 @@ export const mqttSettings = {
     const url = URL.parse(text);
     if (url !== null && schemes.test(url.protocol)) return url;
     throw new ConfigError('must begin with mqtt://, mqtts://, ws:// or wss://');
-  })('With the scheme `mqtt`, `mqtts`, `ws` or `wss`.'),
+  })('The URI of the MQTT broker, with the scheme `mqtt`, `mqtts`, `ws` or `wss`.'),
   'mqtt.username': setting.string('The user.', null),
-  'mqtt.password': setting.password('Its password.', ''),
-  'mqtt.qos': setting.oneOf('0', '1')('With 0, messages can be lost.', '1'),
+  'mqtt.password': setting.password("The user's password.", ''),
+  'mqtt.qos': setting.oneOf('0', '1')(
+    'The MQTT quality of service level. With 0, messages can be lost.',
+    '1',
+  ),
   ...tlsSettings,
 };
 

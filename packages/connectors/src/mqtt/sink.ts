@@ -23,12 +23,18 @@ export const mqttSink = sinkConnector({
   name: 'odradek.MqttSinkConnector',
   summary: 'Publishes the values of records to an MQTT broker.',
   settings: {
-    'mqtt.topic': setting.string('May contain `${topic}` and `${key}`.', '${topic}'),
+    'mqtt.topic': setting.string(
+      'The MQTT topic to publish to. It may contain `${topic}` and `${key}`.',
+      '${topic}',
+    ),
     'mqtt.retained.enabled': setting.boolean(
-      'Whether the broker keeps the last message. A tombstone removes it.',
+      'Whether the MQTT broker retains the last message of each MQTT topic. A tombstone removes the retained message.',
       false,
     ),
-    'mqtt.version': mqttVersion('`auto` tries 5, and then 3.1.1.', 'auto'),
+    'mqtt.version': mqttVersion(
+      'The MQTT protocol version. `auto` tries version 5 first, and then 3.1.1.',
+      'auto',
+    ),
     ...mqttSettings,
   },
   otherSettings: [],

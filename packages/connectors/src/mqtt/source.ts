@@ -33,10 +33,13 @@ const settings = {
   topic: setting.string('The topic to write to.'),
   format: payloadFormat('How the payload becomes the value.', 'bytes'),
   'mqtt.client.id': setting.string(
-    "Names the session at the broker. The default is `odradek-` and the connector's name.",
+    "The client id, which identifies the session at the MQTT broker. The default is `odradek-` followed by the connector's name.",
     null,
   ),
-  'mqtt.version': mqttVersion('`auto` tries 5, and then 3.1.1.', '3.1.1'),
+  'mqtt.version': mqttVersion(
+    'The MQTT protocol version. `auto` tries version 5 first, and then 3.1.1.',
+    '3.1.1',
+  ),
   ...mqttSettings,
 };
 

@@ -15,7 +15,7 @@ export const unloggedChanges = problemKind({
   severity: 'data-in-doubt',
   subject: 'cause or table',
   meaning:
-    'The events of one transaction may differ from what it has done, as after a large rollback or a stored function that was logged as a statement.',
+    'The events of one transaction may differ from the changes that the transaction made, for example after a large rollback, or after a stored function that was logged as a statement.',
   advice:
     'Check the copies with odradek connect verify, and run odradek connect snapshot for the tables that differ.',
 });

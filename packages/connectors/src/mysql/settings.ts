@@ -12,7 +12,9 @@ export const mysqlSettings = {
   'database.server.id': setting.parsed(
     serverId,
     'LONG',
-  )('A number that no server or other connector has.'),
+  )(
+    "The connector's server id for replication. No server or other connector may use the same number.",
+  ),
   'database.ssl.mode': setting.oneOf(
     'disabled',
     'preferred',
@@ -21,21 +23,21 @@ export const mysqlSettings = {
     'verify_identity',
   )('Whether to use TLS, and what to check.', 'preferred'),
   'database.ssl.ca': setting.string(
-    'A PEM file with the certificates to trust. They are then checked in every mode with TLS.',
+    "A PEM file with the certificates to trust. If this is set, the server's certificate is verified in every mode that uses TLS.",
     null,
   ),
   'database.include.list': namePatterns('Regular expressions for the databases to capture.', null),
   'database.exclude.list': namePatterns('Databases to leave out.', null),
   'snapshot.locking.mode': setting.oneOf('minimal', 'none')(
-    '`minimal` blocks writes on MySQL for a moment as the snapshot begins, if it can. Otherwise, and with `none`, a change at that moment may be in the snapshot too.',
+    'On MySQL, `minimal` briefly blocks writes when the snapshot begins, if the connector can get the lock. Without the lock, and with `none`, a change made at that moment may appear both in the snapshot and as a change event.',
     'minimal',
   ),
   'bigint.unsigned.handling.mode': setting.oneOf('long', 'precise')(
-    'With `long`, values from 2^63 on become negative.',
+    'How `BIGINT UNSIGNED` columns are represented in events. With `long`, values of 2^63 and above become negative.',
     'long',
   ),
   'include.schema.changes': setting.boolean(
-    'Whether the DDL statements of captured tables go to the topic `topic.prefix`.',
+    'Whether the DDL statements of captured tables are written to the topic whose name is the value of `topic.prefix`.',
     false,
   ),
 };

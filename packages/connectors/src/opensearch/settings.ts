@@ -6,11 +6,11 @@ export const searchSettings = {
   'connection.url': setting.parsed(
     (text) => text.split(',').map(baseUrl),
     'LIST',
-  )('The URLs of nodes. After a failure the next one is used.'),
+  )("The URLs of the server's nodes. After a failure, the sink uses the next URL."),
   'connection.username': setting.string('The user for basic authentication.', null),
   'connection.password': setting.password("The user's password.", ''),
   'connection.api.key': setting.parsed(encodedKey, 'PASSWORD')(
-    'An API key of Elasticsearch instead of a user: in its encoded form, or as `ID:KEY`.',
+    'An Elasticsearch API key to use instead of a user name and password, either in its encoded form or as `ID:KEY`.',
     null,
   ),
   'key.ignore': setting.boolean(
@@ -29,15 +29,18 @@ export const searchSettings = {
     'fail',
     'delete',
     'ignore',
-  )('What a tombstone does.', 'fail'),
+  )('What to do with a tombstone.', 'fail'),
   'behavior.on.malformed.documents': setting.oneOf(
     'fail',
     'warn',
     'ignore',
-  )('For documents that the server refuses. `fail` follows `errors.tolerance`.', 'fail'),
-  'batch.size': setting.positive('The most records in one request.', 2000),
+  )(
+    'What to do with a document that the server refuses as malformed. With `fail`, the record is handled according to `errors.tolerance`.',
+    'fail',
+  ),
+  'batch.size': setting.positive('The maximum number of records in one request.', 2000),
   'bulk.size.bytes': setting.positive(
-    'A request ends with the document that reaches this size.',
+    'The size limit of a bulk request. The document that reaches this limit is the last one in the request.',
     5_242_880,
   ),
   'read.timeout.ms': setting.positive('How long a request may take.', 30_000),

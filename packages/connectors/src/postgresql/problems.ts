@@ -7,7 +7,7 @@ export const oldKeyMissing = problemKind({
   severity: 'data-in-doubt',
   subject: 'table',
   meaning:
-    "The key is outside the table's replica identity, so the log does not show when it changes.",
+    "The key is not part of the table's replica identity, so the log does not show when the key changes.",
   advice: `Set ${FULL_IDENTITY} on the table and on each of its partitions, and check the copies with odradek connect verify.`,
 });
 
@@ -16,6 +16,6 @@ export const updateLeftOut = problemKind({
   severity: 'data-lost',
   subject: 'table',
   meaning:
-    'An update has no event, because neither the log nor the table has one of its long values. Copies are right.',
+    'An update has no event, because one of its long values is neither in the log nor in the table. Copies of the table are still correct.',
   advice: `To get every update, set ${FULL_IDENTITY}.`,
 });

@@ -25,7 +25,7 @@ export const heldBack = problemKind({
   severity: 'stalled',
   subject: 'table',
   meaning:
-    'A table without a usable replica identity is not captured. It is locked, it has another owner, or the slot has no publication for inserts.',
+    'A table without a usable replica identity is not captured, because the table is locked, the table has another owner, or the slot has no publication for inserts.',
   advice: GIVE_IDENTITY,
 });
 
@@ -42,7 +42,7 @@ export const cannotPublish = problemKind({
   code: 'postgresql.cannot-publish',
   severity: 'stalled',
   subject: 'table',
-  meaning: 'A table cannot be added to the publication. That is tried again every ten seconds.',
+  meaning: 'A table cannot be added to the publication. The connector retries every ten seconds.',
   advice: "The connector's user must own the table and the publication.",
 });
 
@@ -66,7 +66,8 @@ export const viaRootIgnored = problemKind({
 export const operationsLeftOut = problemKind({
   code: 'postgresql.operations-left-out',
   severity: 'data-in-doubt',
-  meaning: 'The publication leaves out a kind of change, which correcting it does not bring back.',
+  meaning:
+    'The publication omits a kind of change. Correcting the publication does not bring back the changes that were omitted.',
   advice:
     'Change its option publish, or skipped.operations. Then check copies with odradek connect verify.',
 });

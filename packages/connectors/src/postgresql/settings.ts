@@ -11,11 +11,14 @@ export const postgresSettings = {
   'database.dbname': setting.string('The database.'),
   'database.sslmode': tlsMode('Whether to use TLS, and what to check.', 'prefer'),
   'database.sslrootcert': setting.string(
-    'A PEM file with the certificates to trust. They are then checked in every mode with TLS.',
+    "A PEM file with the certificates to trust. If this is set, the server's certificate is verified in every mode that uses TLS.",
     null,
   ),
   'database.sslcert': setting.string("A PEM file with the client's certificate.", null),
-  'database.sslkey': setting.string('A PEM file with its key.', null),
+  'database.sslkey': setting.string(
+    "A PEM file with the private key of the client's certificate.",
+    null,
+  ),
   'plugin.name': setting.oneOf('pgoutput')(
     'The output plugin, which is part of PostgreSQL.',
     'pgoutput',
@@ -25,11 +28,11 @@ export const postgresSettings = {
     'debezium',
   ),
   'slot.failover': setting.boolean(
-    'Whether the slot is copied to standbys. It needs PostgreSQL 17.',
+    'Whether the replication slot is synchronized to standby servers. This requires PostgreSQL 17 or later.',
     false,
   ),
   'slot.warning.bytes': setting.long(
-    'The log that the slot may keep without a warning. At most half of `max_slot_wal_keep_size` counts.',
+    'How much write-ahead log the replication slot may retain before the connector warns. If half of `max_slot_wal_keep_size` is less, that amount is the limit instead.',
     1024 ** 3,
   ),
   'publication.name': setting.string('The publication.', 'dbz_publication'),
@@ -38,30 +41,33 @@ export const postgresSettings = {
     'filtered',
     'disabled',
   )(
-    'The first two create a publication of the captured tables, and keep it up to date. `filtered` also does that with one that exists.',
+    '`all_tables` and `filtered` create a publication of the captured tables, and keep it up to date. `filtered` also updates an existing publication that the connector did not create.',
     'all_tables',
   ),
   'publish.via.partition.root': setting.boolean(
-    'Whether the publication reports partitions under the name of their table.',
+    'Whether the publication reports changes to a partition under the name of the partitioned table.',
     false,
   ),
   'schema.include.list': namePatterns('Regular expressions for the schemas to capture.', null),
   'schema.exclude.list': namePatterns('Schemas to leave out.', null),
-  'hstore.handling.mode': setting.oneOf('json', 'map')('The type of `hstore` columns.', 'json'),
+  'hstore.handling.mode': setting.oneOf('json', 'map')(
+    'How `hstore` columns are represented in events.',
+    'json',
+  ),
   'interval.handling.mode': setting.oneOf('numeric', 'string')(
-    'Microseconds, or ISO 8601.',
+    'How intervals are represented in events: `numeric` is a number of microseconds, and `string` is ISO 8601 text.',
     'numeric',
   ),
   'include.unknown.datatypes': setting.boolean(
-    'Whether columns of other types are sent as the bytes of their text, or left out.',
+    'Whether columns of unsupported types are sent as the bytes of their text form. With `false`, such columns are omitted.',
     false,
   ),
   'unavailable.value.placeholder': setting.string(
-    'Stands for an unchanged TOAST value.',
+    'The placeholder that an event contains instead of an unchanged TOAST value.',
     UNCHANGED,
   ),
   'unavailable.value.warning': setting.boolean(
-    'Whether the status names the tables whose events have the placeholder.',
+    "Whether the connector's status reports the tables whose events contain `unavailable.value.placeholder`.",
     true,
   ),
 };

@@ -24,7 +24,7 @@ export const redisSource = sourceConnector({
     'redis.uri': redisUri,
     'redis.stream.name': setting.string('The key of the stream.'),
     'redis.stream.offset': setting.string(
-      'The ID after which to begin at the first start; `$` for new entries only.',
+      'The entry ID after which the connector begins reading when it first starts. Use `$` to read only new entries.',
       '0-0',
     ),
     'redis.values': setting.oneOf('string', 'bytes')(
@@ -32,7 +32,7 @@ export const redisSource = sourceConnector({
       'string',
     ),
     topic: setting.string('The topic to write to.'),
-    'batch.size': setting.positive('The most entries in one batch.', 500),
+    'batch.size': setting.positive('The maximum number of entries in one batch.', 500),
   },
   otherSettings: [],
   validate: (config, { signal }) => checkRedis(config['redis.uri'], signal),

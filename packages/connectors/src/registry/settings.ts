@@ -13,26 +13,26 @@ export const registrySettings = {
   'schema.registry.url': setting.parsed(
     parseUrls,
     'LIST',
-  )('One or several, such as `http://localhost:8081`.'),
+  )('The URL of the schema registry, such as `http://localhost:8081`, or a list of several URLs.'),
   'basic.auth.user.info': setting.password('`USER:PASSWORD` for the registry.', null),
   'bearer.auth.token': setting.password('A token for the registry.', null),
   'schema.registry.ssl.truststore.location': setting.parsed((path) =>
     decodeText(readFileSync(path)),
   )('A PEM file with the certificates to trust.', null),
   'auto.register.schemas': setting.boolean(
-    'With false, the subject must have the schema already.',
+    'Whether the converter registers new schemas. With `false`, the schema must already be registered under the subject.',
     true,
   ),
   'use.latest.version': setting.boolean(
-    "Write with the subject's latest version. A record is refused if that has another scale or unit of time.",
+    'Whether records are written with the latest schema version of the subject. A record is refused if that version has a different decimal scale or time unit.',
     false,
   ),
   'latest.compatibility.strict': setting.boolean(
-    'With false, fields that the latest version lacks are left out instead of refused.',
+    'Whether a record is refused if it has a field that the latest schema version lacks. With `false`, such fields are omitted instead.',
     true,
   ),
   'normalize.schemas': setting.boolean(
-    'Ignore order and spelling when registering or looking up.',
+    'Whether the registry ignores differences in order and spelling when a schema is registered or looked up.',
     false,
   ),
   'key.subject.name.strategy': strategy,

@@ -9,30 +9,39 @@ const ROLE_ARN = 's3.credentials.provider.sts.role.arn';
 
 export const accessSettings = {
   'aws.access.key.id': setting.string(
-    "By default the worker's own [credentials](#credentials) are used.",
+    "The access key id. By default, the worker's own [credentials](#credentials) are used.",
     null,
   ),
-  'aws.secret.access.key': setting.password('The secret of that key.', ''),
+  'aws.secret.access.key': setting.password(
+    'The secret key that belongs to `aws.access.key.id`.',
+    '',
+  ),
   's3.credentials.provider.class': setting.oneOf(
     'com.amazonaws.auth.DefaultAWSCredentialsProviderChain',
     'software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider',
     ROLE_PROVIDER,
-  )('With the last one, those credentials assume a role.', null),
-  [ROLE_ARN]: setting.string('The role.', null),
+  )(
+    "With `AwsAssumeRoleCredentialsProvider`, the connector uses the access key or the worker's own credentials to assume a role.",
+    null,
+  ),
+  [ROLE_ARN]: setting.string('The ARN of the role to assume.', null),
   's3.credentials.provider.sts.role.session.name': setting.string(
-    'The name of its session.',
+    'The session name for the assumed role.',
     'odradek-connect',
   ),
   's3.credentials.provider.sts.role.external.id': setting.password(
-    'The external id, if the role demands one.',
+    'The external id, if the role requires one.',
     '',
   ),
   's3.proxy.url': setting.parsed(
     (text) => (text === '' ? null : routeSettings['proxy.url'].parse(text)),
     'PASSWORD',
   )("Confluent's name for `proxy.url`.", ''),
-  's3.proxy.user': setting.string('The user at the proxy, unless its URL has one.', ''),
-  's3.proxy.password': setting.password("That user's password.", ''),
+  's3.proxy.user': setting.string(
+    "The user name for the proxy, unless the proxy's URL contains one.",
+    '',
+  ),
+  's3.proxy.password': setting.password('The password for the proxy.', ''),
 };
 
 type Config = ConfigOf<typeof accessSettings & typeof routeSettings>;

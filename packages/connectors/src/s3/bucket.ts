@@ -18,8 +18,8 @@ const TIMEOUT_MS = 300_000;
 
 export const bucketSettings = {
   's3.bucket.name': setting.string('The bucket. It must exist.'),
-  's3.region': setting.string('Its region.', 'us-east-1'),
-  'store.url': httpUrl("The server, if it is not Amazon's.", null),
+  's3.region': setting.string('The region of the bucket.', 'us-east-1'),
+  'store.url': httpUrl('The URL of the object store, if it is not Amazon S3.', null),
   ...accessSettings,
   'topics.dir': setting.parsed((text) =>
     text
@@ -27,9 +27,12 @@ export const bucketSettings = {
       .filter(Boolean)
       .map((part) => `${part}/`)
       .join(''),
-  )('The directory of all objects.', 'topics'),
-  's3.part.retries': setting.int('How often a failed request is sent again.', 3),
-  's3.retry.backoff.ms': setting.positive('The first pause between them. It doubles.', 200),
+  )('The top-level directory that contains all objects.', 'topics'),
+  's3.part.retries': setting.int('How many times a failed request is retried.', 3),
+  's3.retry.backoff.ms': setting.positive(
+    'The delay before the first retry. The delay doubles with each retry.',
+    200,
+  ),
   ...routeSettings,
 };
 

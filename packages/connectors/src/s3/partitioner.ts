@@ -28,20 +28,29 @@ export const partitionerSettings = {
     HourlyPartitioner: 'hour',
   })('How directories are named.', 'DefaultPartitioner'),
   'partition.field.name': setting.list('The fields for `FieldPartitioner`.', ''),
-  'path.format': setting.parsed(jodaFormat)('The directories for `TimeBasedPartitioner`.', HOURLY),
-  'partition.duration.ms': setting.positive('Its times are rounded down to a multiple of this.', 1),
+  'path.format': setting.parsed(jodaFormat)(
+    'The pattern of the directory names for `TimeBasedPartitioner`.',
+    HOURLY,
+  ),
+  'partition.duration.ms': setting.positive(
+    '`TimeBasedPartitioner` rounds timestamps down to a multiple of this duration.',
+    1,
+  ),
   timezone: setting.parsed((timeZone) =>
     timeZone === 'UTC'
       ? null
       : new Intl.DateTimeFormat('en', { timeZone, timeZoneName: 'longOffset' }),
-  )('For the names of directories, and for times in text without a zone.', 'UTC'),
+  )(
+    'The time zone for directory names, and for timestamps that are given as text without a time zone.',
+    'UTC',
+  ),
   'timestamp.extractor': setting.oneOf(
     'Wallclock',
     'Record',
     'RecordField',
   )('Where the time of a record comes from.', 'Wallclock'),
   'timestamp.field': setting.string(
-    'For `RecordField`: a timestamp, milliseconds, or ISO text.',
+    'The field from which `RecordField` reads the time. The field may hold a timestamp, a number of milliseconds, or ISO 8601 text.',
     'timestamp',
   ),
 };

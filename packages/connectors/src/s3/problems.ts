@@ -5,21 +5,21 @@ export const lateObjects = problemKind({
   code: 's3.late-objects',
   severity: 'data-in-doubt',
   subject: 'partition',
-  meaning: 'Objects were written at offsets that the source had passed.',
+  meaning: 'Objects were written with offsets that the source had already passed.',
   advice: "If the topic was recreated, reset the connector's offsets.",
 });
 
 export const overlap = problemKind({
   code: 's3.overlap',
   severity: 'data-in-doubt',
-  meaning: 'An object starts among those of an earlier run.',
+  meaning: 'An object starts within the range of the objects that an earlier run wrote.',
   advice: 'Check the objects around it for records that are there twice.',
 });
 
 export const replacedUnread = problemKind({
   code: 's3.replaced-unread',
   severity: 'data-in-doubt',
-  meaning: 'The sink has replaced an object that it may not read.',
+  meaning: 'The sink has replaced an object that it has no permission to read.',
   advice: 'Allow s3:GetObject and s3:ListBucket, so that the sink can check that.',
 });
 
@@ -28,7 +28,7 @@ export const timesCut = problemKind({
   severity: 'data-lost',
   subject: 'topic',
   meaning:
-    "Protobuf's times have more digits than the objects keep. Parquet keeps the microseconds of timestamps, unless parquet.time.format is INTEGER. All else has milliseconds.",
+    'Protobuf times are more precise than the objects can store. Parquet stores timestamps with microsecond precision, unless parquet.time.format is INTEGER. All other times are stored with millisecond precision.',
   advice:
     'If those digits do not matter, acknowledge this problem. Otherwise declare the fields as VARCHAR with CREATE TABLE, copy the topic with CREATE STREAM, and store that stream.',
 });

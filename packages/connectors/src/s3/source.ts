@@ -27,11 +27,14 @@ const objectName = /\/([\w.-]+)\+(\d+)\+(\d+)(?:\.\w+)?\.(json|avro|parquet)(?:\
 const settings = {
   ...bucketSettings,
   topic: setting.string(
-    'The topic to write to. `${topic}` stands for the one that the records came from.',
+    'The topic to write to. `${topic}` is replaced by the name of the topic that the records originally came from.',
   ),
-  'topics.regex': setting.pattern('Only records that came from these topics.', '.*'),
+  'topics.regex': setting.pattern(
+    'Only records whose original topic matches this regular expression are read.',
+    '.*',
+  ),
   'keep.partitions': setting.boolean(
-    'Write each record to the partition that it came from. The topic must have as many.',
+    'Whether each record is written to the partition with its original number. The topic must then have at least as many partitions as the original topic.',
     false,
   ),
   's3.poll.interval.ms': setting.positive('How often to look for new objects.', 60_000),

@@ -4,8 +4,8 @@ import { pause } from '@odradek/world/node';
 import { requestRepeated } from './problems.ts';
 
 export const attemptSettings = {
-  'max.retries': setting.int('How often a failed write is repeated before the task fails.', 10),
-  'retry.backoff.ms': setting.int('The pause before each repetition.', 3000),
+  'max.retries': setting.int('How many times a failed write is retried before the task fails.', 10),
+  'retry.backoff.ms': setting.int('The delay before each retry.', 3000),
 };
 
 /** Repeats the work while it throws `RetriableError`. */

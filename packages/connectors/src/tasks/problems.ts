@@ -11,13 +11,13 @@ export const notAnswering = problemKind({
 export const requestRepeated = problemKind({
   code: 'system.request-repeated',
   severity: 'stalled',
-  meaning: 'A request to the other system has failed for a reason that may pass.',
+  meaning: 'A request to the other system has failed for a reason that may be temporary.',
   advice: 'It will be sent again.',
 });
 
 export const nothingToRead = problemKind({
   code: 'source.nothing-to-read',
   severity: 'stalled',
-  meaning: "What the source's settings select does not exist.",
+  meaning: "The data that the source's settings select does not exist.",
   advice: 'Check those settings, and the rights of its user.',
 });

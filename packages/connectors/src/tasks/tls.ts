@@ -8,9 +8,12 @@ export const tlsSettings = {
     "A PEM file with the connector's own certificate.",
     null,
   ),
-  'ssl.key.location': setting.string('A PEM file with its key.', null),
+  'ssl.key.location': setting.string(
+    "A PEM file with the private key of the connector's certificate.",
+    null,
+  ),
   'ssl.ca.location': setting.string(
-    'A PEM file with certificates. The other side must show one that they signed.',
+    'A PEM file with CA certificates. The other side of the connection must present a certificate that one of these CAs has signed.',
     null,
   ),
 };

@@ -39,7 +39,7 @@ export const tableProblems = problemCatalog({
   },
   'iceberg.catalog-denied': {
     ...stalled,
-    meaning: "The REST catalog refuses the sink's login, or a right.",
+    meaning: "The REST catalog refuses the sink's login, or denies the sink a permission.",
     advice:
       'Check iceberg.catalog.credential or iceberg.catalog.token, and what the catalog allows that user.',
   },
@@ -71,12 +71,13 @@ export const tableProblems = problemCatalog({
   },
   'iceberg.registry-failed': {
     ...stalled,
-    meaning: 'The schema registry does not give a schema of the topic.',
+    meaning: "The schema registry does not return one of the topic's schemas.",
     advice: 'Check the registry, and the login for it. The sink keeps trying.',
   },
   'iceberg.needs-change': {
     ...stalled,
-    meaning: 'The table cannot be written until somebody changes it, its topic or the settings.',
+    meaning:
+      "The table cannot be written until you change the table, its topic or the sink's settings.",
     advice: 'The sink goes on by itself after that change.',
   },
 });

@@ -42,7 +42,7 @@ export const linkProblems = problemCatalog({
   'link.first-records-deleted': {
     severity: 'data-in-doubt',
     meaning:
-      'A site that was replaced has deleted records that the active site still has, so it must copy their partition again.',
+      'A site that was replaced has deleted records that the active site still has, so the replaced site must copy the affected partition again.',
     advice: 'Run odradek site rejoin against this site.',
   },
   'link.settings-unusable': {
@@ -69,7 +69,7 @@ export const linkProblems = problemCatalog({
   },
   'link.cannot-append': {
     severity: 'stalled',
-    meaning: 'This cluster does not take the records of the source.',
+    meaning: 'This cluster does not accept the records of the source.',
     advice: `${AT_RISK} Check the in-sync replicas and the disks of this cluster.`,
   },
   'link.leader-silent': {
@@ -109,17 +109,18 @@ export const linkProblems = problemCatalog({
   'link.topic-is-original': {
     severity: 'stalled',
     meaning:
-      "A topic is not copied, since the source's is a promoted copy of it, and this cluster still takes writes for it.",
+      "A topic is not copied, because the source's topic is a promoted copy of this cluster's topic, and this cluster still accepts writes to the original.",
     advice: 'Run odradek links fail-back LINK.',
   },
   'link.topic-is-wider': {
     severity: 'stalled',
-    meaning: 'A topic is not copied, since this cluster has one of that name with more partitions.',
+    meaning:
+      'A topic is not copied, because this cluster has a topic with the same name and more partitions.',
     advice: 'Add them to topics.exclude, or delete them here.',
   },
   'link.topic-exists': {
     severity: 'stalled',
-    meaning: 'A topic is not copied, since this cluster has its own of that name.',
+    meaning: 'A topic is not copied, because this cluster has its own topic with the same name.',
     advice:
       'Add them to topics.exclude, or delete them here. If they began as the same topic, run odradek links fail-back LINK --topics TOPIC.',
   },

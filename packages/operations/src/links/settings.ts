@@ -18,28 +18,31 @@ export const linkSettings = {
     '.*',
   ),
   'topics.exclude': patterns(
-    'Topics that are not copied. One that is copied already goes on. A value replaces the default, so begin it with `__.*`.',
+    'The topics that are not copied. A topic that is already being copied continues to be copied. A value replaces the default, so begin your list with `__.*`.',
     '__.*',
   ),
   'topic.properties.exclude': patterns(
-    "Settings of topics that are this cluster's own. All others follow the source.",
+    'The topic settings that are not copied, so that this cluster keeps its own values. All other topic settings follow the source.',
     'min.insync.replicas,unclean.leader.election.enable,.*.throttled.replicas,remote.*,local.retention.*',
   ),
   'groups.include': patterns('The groups whose offsets are copied.', '.*'),
   'groups.exclude': patterns('Groups whose offsets are not copied.', 'console-consumer-.*'),
   'acls.include': patterns(
-    'The permissions to copy, matched as `TYPE;NAME;OPERATION;PERMISSION;PRINCIPAL`, such as `topic;orders;read;allow;User:ann`. Denials are always copied. Empty for no ACLs at all.',
+    'The ACLs to copy, matched as `TYPE;NAME;OPERATION;PERMISSION;PRINCIPAL`, such as `topic;orders;read;allow;User:ann`. Deny ACLs are copied even if they do not match. If this is empty, no ACLs are copied at all.',
     '.*',
   ),
   'acls.exclude': patterns(
-    'ACLs that are not copied. A denial is only left out by a pattern that would not match it as a permission, such as `.*;deny;User:ann`.',
+    'The ACLs that are not copied. A deny ACL is excluded only by a pattern that would not also match the corresponding allow ACL, such as `.*;deny;User:ann`.',
     '',
   ),
   'schema.registry.url': setting.string("The source's schema registry.", null),
-  'subjects.include': patterns('The subjects whose schemas are copied. Empty for none.', '.*'),
+  'subjects.include': patterns(
+    'The subjects whose schemas are copied. If this is empty, no schemas are copied.',
+    '.*',
+  ),
   'subjects.exclude': patterns('Subjects that are not copied.', '_sql-view-.*'),
   'mirror.replication.throttled.rate': bytesPerSecond(
-    'The most bytes that each broker copies in a second.',
+    'The maximum number of bytes that each broker copies per second.',
     null,
   ),
   'mirror.metadata.refresh.interval.ms': setting.positive(
@@ -47,11 +50,11 @@ export const linkSettings = {
     10_000,
   ),
   'fetch.max.bytes': setting.positive(
-    'The most bytes in one response of the source.',
+    'The maximum number of bytes in one fetch response from the source.',
     16 * 1024 * 1024,
   ),
   'max.partition.fetch.bytes': setting.positive(
-    'The same for one partition, which gets this much for each round trip.',
+    'The maximum number of bytes for one partition in a fetch response. A partition is copied at up to this many bytes per round trip.',
     4 * 1024 * 1024,
   ),
 } as const;

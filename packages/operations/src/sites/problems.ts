@@ -11,7 +11,7 @@ export const siteProblems = problemCatalog({
   'site.behind': {
     severity: 'data-in-doubt',
     meaning:
-      'The recovery point is more than a minute old, and a failover would lose all that came since.',
+      'The recovery point is more than a minute old, and a failover would lose everything that was written since then.',
     advice: 'Check the network between the sites, and run odradek doctor at both.',
   },
   'site.cannot-follow': {
@@ -23,20 +23,20 @@ export const siteProblems = problemCatalog({
   'site.diverged': {
     severity: 'stalled',
     meaning:
-      'The standby has records that the active site lacks, or has deleted some that the active site has. It copies those partitions no further.',
+      'The standby has records that the active site lacks, or has deleted records that the active site has. The standby has stopped copying the affected partitions.',
     advice:
       'Run odradek site rejoin, which sets aside what differs and copies the active site. To keep the records of the standby instead, fail over.',
   },
   'site.services-held': {
     severity: 'stalled',
     meaning:
-      'The active site cannot reach the other one, which may have taken over. Its connectors, views and tables wait.',
+      "The active site cannot reach the other site, which may have taken over. The active site's connectors, views and tables wait.",
     advice: 'If you know that the other site has not taken over, run odradek site go-on.',
   },
   'site.alone': {
     severity: 'remark',
     meaning:
-      'The active site writes without asking the other one. If that takes over and cannot tell it, both write.',
+      'The active site accepts writes without checking with the other site. If the other site takes over and cannot notify the active site, both sites accept writes.',
     advice:
       'This ends when the other site is a standby with a recovery point. After a failover, run odradek site rejoin there.',
   },

@@ -14,7 +14,7 @@ export const standaloneGatewaySettings = {
   ...gatewaySettings,
   ...loginSettings,
   'basic.auth.user.info': setting.password(
-    "USER:PASSWORD for a schema registry that has other users than the cluster. Without it, the registry gets each caller's login.",
+    "USER:PASSWORD for a schema registry whose users differ from the cluster's. If this is not set, the gateway passes each caller's login to the registry.",
     null,
   ),
 };

@@ -19,7 +19,7 @@ const level = serviceConfigs['schema.registry.compatibility.level'];
 export const registrySettings = {
   ...listenerSettings('http://localhost:8081'),
   'host.name': setting.string(
-    "Where other registries reach this one. By default the listener's host, or the machine's name.",
+    "The host name at which other registries reach this registry. The default is the listener's host, or else the machine's host name.",
     null,
   ),
   'kafkastore.topic': settingOf(serviceConfigs['schema.registry.topic']),

@@ -14,7 +14,10 @@ export const listenerSettings = (defaultUrl: string) => ({
     const address = parseServiceAddress(text);
     if (address !== undefined) return address;
     throw new ConfigError(`must be one address such as ${defaultUrl}`);
-  })('One address. With `https`, the keys come from `ssl.keystore.*`.', defaultUrl),
+  })(
+    'The address to listen on. Only one address is allowed. With `https`, the certificate and private key come from the `ssl.keystore.*` settings.',
+    defaultUrl,
+  ),
   'ssl.client.authentication': setting.oneOf(
     'none',
     'requested',
@@ -34,10 +37,22 @@ export const accessSettings = {
     'NONE',
     'BASIC',
     'BEARER',
-  )('Whether callers log in. By default they do if the service logs in at the cluster.', null),
-  'super.users': setting.string("Repeats the cluster's setting, which clients cannot read.", ''),
-  'allow.everyone.if.no.acl.found': setting.boolean("Repeats the cluster's setting.", false),
-  'sasl.oauthbearer.sub.claim.name': setting.string("Repeats the cluster's setting.", 'sub'),
+  )(
+    'Whether callers must log in. By default, they must log in if the service itself logs in to the cluster.',
+    null,
+  ),
+  'super.users': setting.string(
+    "Set this to the same value as on the brokers, because clients cannot read the brokers' value.",
+    '',
+  ),
+  'allow.everyone.if.no.acl.found': setting.boolean(
+    'Set this to the same value as on the brokers.',
+    false,
+  ),
+  'sasl.oauthbearer.sub.claim.name': setting.string(
+    'Set this to the same value as on the brokers.',
+    'sub',
+  ),
 };
 
 /** The keys come from the `ssl.*` among the properties. Throws `ConfigError`. */

@@ -13,15 +13,15 @@ export const standaloneSqlSettings = {
   ...sqlSettings,
   ...loginSettings,
   'sql.advertised.host': setting.string(
-    "The name under which other SQL services reach this one. Empty: that of the listener, or else the machine's.",
+    "The host name at which other SQL services reach this service. If this is empty, the listener's host is used, or the machine's host name if the service listens on all addresses.",
     '',
   ),
   'super.users': setting.string(
-    'As on the brokers. Their ACLs do not show that these users may own any view.',
+    "Set this to the same value as on the brokers. Super users may own any view, but the service cannot learn that from the brokers' ACLs.",
     '',
   ),
   'allow.everyone.if.no.acl.found': setting.boolean(
-    'As on the brokers, for the rights of the owners of views.',
+    'Set this to the same value as on the brokers. The service uses it to check the permissions of view owners.',
     false,
   ),
 };

@@ -6,7 +6,7 @@ import { accessSettings } from './security.ts';
 
 export const loginSettings = {
   'authentication.method': setting.oneOf('NONE', 'BASIC')(
-    'Whether visitors sign in. By default they do if the connection settings have SASL.',
+    'Whether visitors must sign in. By default, they must sign in if the connection settings use SASL.',
     null,
   ),
   'sasl.oauthbearer.sub.claim.name': accessSettings['sasl.oauthbearer.sub.claim.name'],

@@ -58,7 +58,7 @@ export const viewProblems = problemCatalog({
   'view.clock-ahead': {
     severity: 'stalled',
     meaning:
-      "A view with now() has reached a time that is over a minute ahead of its worker's clock. It has forgotten rows up to then, so it cannot go back.",
+      "A view with now() has reached a time that is over a minute ahead of its worker's clock. The view has discarded rows up to that time, so it cannot go back.",
     advice:
       "Set the clocks of all workers right. If this one was behind, the view then goes on by itself. If one was ahead, run the view's statement with OR REPLACE, which builds it again.",
     details: ['reachedMs'],
@@ -77,18 +77,19 @@ export const viewProblems = problemCatalog({
   'view.later-release': {
     severity: 'stalled',
     meaning:
-      'Another release of Odradek has stored or planned the view, and this service cannot read that.',
+      'Another release of Odradek has stored or planned the view in a format that this service cannot read.',
     advice: 'Upgrade all SQL services.',
   },
   'view.failed': {
     severity: 'stalled',
     meaning:
-      'The view has met another error that would come again, such as a limit that it exceeds.',
+      'The view has failed with an error that has no code of its own and would recur, such as an exceeded limit.',
     advice: 'Correct the cause that the message names, and RESUME the view or replace it.',
   },
   'view.interrupted': {
     severity: 'stalled',
-    meaning: 'A worker has met an error that may pass, such as an outage of the schema registry.',
+    meaning:
+      'A worker has encountered an error that may be temporary, such as an outage of the schema registry.',
     advice: 'The workers try again. If it lasts, correct the cause that the message names.',
   },
   'view.worker-stalled': {
@@ -103,7 +104,8 @@ export const viewProblems = problemCatalog({
   },
   'view.state-unknown': {
     severity: 'stalled',
-    meaning: "The cluster has not described the view's group or its offsets. The view may not run.",
+    meaning:
+      "The cluster has not described the view's group or its offsets. The view might not be running.",
     advice: 'Check the brokers with odradek doctor.',
   },
   'view.unclassified': {

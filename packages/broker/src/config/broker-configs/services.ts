@@ -77,7 +77,7 @@ export const serviceConfigs = {
   }),
   'console.oidc.client.id': string('', 'LOW', {
     internal: true,
-    documentation: "The console's client id at that provider.",
+    documentation: "The console's client id at the OpenID Connect provider.",
   }),
   'console.oidc.client.secret': password(null, 'LOW', {
     internal: true,
@@ -95,7 +95,7 @@ export const serviceConfigs = {
   'gateway.anonymous.enable': boolean(false, 'MEDIUM', {
     internal: true,
     documentation:
-      'Whether the gateway may listen on more than localhost although its callers need no login.',
+      'Whether the gateway may listen on addresses other than localhost even though its callers do not have to log in.',
   }),
   'gateway.allowed.origins': list([], 'MEDIUM', {
     internal: true,
@@ -105,13 +105,13 @@ export const serviceConfigs = {
   'gateway.peers': list([], 'LOW', {
     internal: true,
     documentation:
-      'The URLs of all gateways behind one address, the same on each. Empty: in a node, those of all nodes.',
+      'The URLs of all gateways that share one address. The list must be the same on each gateway. If this is empty, a gateway that runs in a node uses the gateways of all nodes.',
   }),
   'gateway.secret': password(null, 'LOW', {
     internal: true,
     update: 'cluster-wide',
     documentation:
-      'Encrypts tickets, and must be the same for all gateways. Nodes make one up for their cluster. Changing it voids all tickets.',
+      'The secret that encrypts tickets. It must be the same for all gateways. Nodes generate a secret for their cluster. Changing the secret invalidates all tickets.',
   }),
   'schema.registry.listener': string('', 'HIGH', {
     valid: serviceListener,
@@ -127,11 +127,11 @@ export const serviceConfigs = {
     valid: atLeast(1),
     internal: true,
     documentation:
-      'The replicas of that topic. A cluster with fewer brokers uses as many as it has.',
+      'The replication factor of the topic in which schemas are stored. A cluster with fewer brokers uses all the brokers that it has.',
   }),
   'schema.registry.group.id': string('schema-registry', 'LOW', {
     internal: true,
-    documentation: 'The group in which the registries of one topic elect their leader.',
+    documentation: 'The group in which the registries that share a topic elect their leader.',
   }),
   'schema.registry.leader.eligibility': boolean(true, 'LOW', {
     internal: true,
@@ -171,7 +171,7 @@ export const serviceConfigs = {
     valid: atLeast(32 * MIB),
     internal: true,
     documentation:
-      'The memory for the groups, joins and sorting of one SQL query. Beyond it, the query spills to disk.',
+      'The memory that one SQL query may use for grouping, joins and sorting. A query that needs more spills to disk.',
   }),
   'sql.query.spill.bytes': long(10 * 1024 * MIB, 'MEDIUM', {
     valid: atLeast(0),
@@ -180,7 +180,8 @@ export const serviceConfigs = {
   }),
   'sql.spill.directory': string('', 'LOW', {
     internal: true,
-    documentation: "Where SQL queries spill. Empty: the system's temporary directory.",
+    documentation:
+      "The directory to which SQL queries spill. If this is empty, the system's temporary directory is used.",
   }),
   'sql.views.worker.enable': boolean(true, 'MEDIUM', {
     internal: true,
@@ -190,7 +191,7 @@ export const serviceConfigs = {
   'sql.views.state.directory': string('', 'MEDIUM', {
     internal: true,
     documentation:
-      'Where views keep their state. Empty: in a node, the first log directory with -sql-views added to its name, and otherwise a temporary directory.',
+      'The directory in which views keep their state. If this is empty, a node uses the path of its first log directory with the suffix -sql-views, and otherwise the service uses a temporary directory.',
   }),
   'sql.has.views': boolean(false, 'LOW', {
     internal: true,

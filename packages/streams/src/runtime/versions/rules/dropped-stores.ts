@@ -18,7 +18,7 @@ const WOULD_BE_EMPTY = 'It has no changelog, and would start empty.';
 export const DROPPED_STORE_RULES: readonly Rule[] = [
   refusal('orphaned', {
     id: 'store.name-shifted',
-    change: 'A store with a generated name is gone, and one of the same kind is new.',
+    change: 'A store with a generated name is removed, and a store of the same kind is added.',
     result: 'The store would start empty.',
     remedy: 'To keep the state, give it the old name.',
     on: ['dropped-store', 'dropped-files'],
@@ -44,7 +44,7 @@ export const DROPPED_STORE_RULES: readonly Rule[] = [
   refusal('orphaned', {
     id: 'store.buffer-removed',
     change:
-      'The buffer of a `suppress` or a join is removed or renamed, and its output goes on. The check does not look into it.',
+      'The buffer of a `suppress` or a join is removed or renamed, and its output continues. The check does not inspect the contents of the buffer.',
     result: 'The results that wait in it would never be emitted.',
     remedy: 'Keep its operator, with the name that it had. If it is empty, accept this rule.',
     on: ['dropped-store'],
@@ -83,7 +83,7 @@ export const DROPPED_STORE_RULES: readonly Rule[] = [
   refusal('orphaned', {
     id: 'files.subtopology-changed',
     change:
-      'A store with `isLogged: false` is in a subtopology with another number, as after a new input in front.',
+      'The subtopology of a store with `isLogged: false` gets a different number, for example because a new input is added before it.',
     result: WOULD_BE_EMPTY,
     remedy: 'Keep the order of the inputs, and add new ones after it.',
     on: ['continued-files'],

@@ -51,7 +51,8 @@ export const PARTITIONING_RULES: readonly Rule[] = [
   }),
   refusal('misread', {
     id: 'partitions.inputs-begin-to-differ',
-    change: 'The inputs of a store had the same number of partitions, and no longer have.',
+    change:
+      'The inputs of a store used to have the same number of partitions, and now have different numbers.',
     ...SPLIT,
     // A store whose changelog was deleted has no state to split.
     on: [...WITH_STATE, 'new-store', 'input-store'],
@@ -67,7 +68,7 @@ export const PARTITIONING_RULES: readonly Rule[] = [
   refusal('misread', {
     id: 'partitions.join-broken',
     change:
-      'The inputs of a join have different numbers of partitions, and the last version works.',
+      'The inputs of a join have different numbers of partitions, while the previous version works.',
     ...MISFIT,
     on: JOINABLE,
     applies: (context) => lastVersionWorks(context) && misfit(context),
@@ -75,7 +76,7 @@ export const PARTITIONING_RULES: readonly Rule[] = [
   note('missing', {
     id: 'partitions.join-waits',
     change:
-      'The inputs of a join have different numbers of partitions, and no working version would be stopped. This one waits.',
+      'The inputs of a join have different numbers of partitions, and no working version would be stopped. The new version waits.',
     ...MISFIT,
     on: JOINABLE,
     applies: (context) => !lastVersionWorks(context) && misfit(context),

@@ -60,7 +60,7 @@ export const STORE_NOTES: readonly Rule[] = [
   }),
   note('resumed', {
     id: 'store.resumed',
-    change: 'A store comes back after a version without it has committed offsets.',
+    change: 'A store is added again after a version without that store has committed offsets.',
     result: 'It has the state of an earlier version.',
     remedy: 'To start empty, give it another name.',
     on: ['resumed-store'],
@@ -73,7 +73,7 @@ export const STORE_NOTES: readonly Rule[] = [
   }),
   note('kept', {
     id: 'store.returned',
-    change: 'A store comes back before any offsets were committed without it.',
+    change: 'A store is added again before a version without that store has committed any offsets.',
     result: 'The version without it has committed nothing, so it has missed no records.',
     on: ['continued-store'],
     applies: ({ old }) => old.isRetired,
@@ -168,7 +168,7 @@ export const STORE_NOTES: readonly Rule[] = [
   }),
   note('kept', {
     id: 'store.table-input-changed',
-    change: 'A table loses an input, or gets another one in its place.',
+    change: 'An input of a table is removed, or is replaced by a different input.',
     result: 'The rows from the former input stay in the table.',
     remedy: 'If they are not wanted, give it another name, and reset the offsets of its input.',
     on: ['continued-store'],

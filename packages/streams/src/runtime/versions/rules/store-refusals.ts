@@ -260,7 +260,7 @@ export const STORE_REFUSALS: readonly Rule[] = [
   refusal('rebuilt', {
     id: 'store.history-drops-rows',
     change:
-      'A table gets a history, or a shorter one, and has backdated rows. A changelog of more than 5 million offsets is not searched for them, nor is an input.',
+      'A table that has backdated rows gets a history, or a shorter history. The check does not search for such rows in an input, or in a changelog of more than 5 million offsets.',
     result:
       'The table would drop each row whose timestamp is more than historyMs behind an earlier record of its partition.',
     remedy: 'Give it a historyMs that covers such rows. If there are none, accept this rule.',

@@ -15,7 +15,7 @@ export const TOPIC_RULES: readonly Rule[] = [
   refusal('misread', {
     id: 'topic.of-another-application',
     change:
-      "An internal topic has the name of another application's, as when `ads` has a store `eu-spend` and `ads-eu` one called `spend`.",
+      'An internal topic has the same name as an internal topic of another application, for example when `ads` has a store `eu-spend` and `ads-eu` has a store `spend`.',
     result: 'The two applications would mix their data.',
     remedy: 'Give it another name, or use another applicationId.',
     on: [...LOGGED, 'new-repartition', 'continued-repartition'],
@@ -41,7 +41,7 @@ export const TOPIC_RULES: readonly Rule[] = [
   refusal('orphaned', {
     id: 'repartition.records-needed',
     change:
-      'A repartition topic that may have unprocessed records is removed. It feeds a store that stays, or seems renamed.',
+      'A repartition topic that may have unprocessed records is removed, and the topic either feeds a store that remains or seems to have been renamed.',
     result: 'The records that wait in it would never be processed.',
     remedy: 'Keep its name, or stop the running version when it has no lag.',
     on: ['dropped-repartition'],
