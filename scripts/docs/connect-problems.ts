@@ -80,7 +80,7 @@ function sectionOf({
   advice,
   details,
 }: ProblemDefinition): string {
-  const facts = `\`${severity}\`${subject === undefined ? '' : `, for each ${subject}`}.`;
+  const facts = `The severity is \`${severity}\`${subject === undefined ? '' : `, and the problem is reported separately for each ${subject}`}.`;
   const values = details ? ` Details: ${details.map((name) => `\`${name}\``).join(', ')}.` : '';
   // Advice is plain text, since a status shows it.
   const remedy = advice === '' ? '' : `\n${advice.replaceAll(/[*<[\\]/g, '\\$&')}\n`;
