@@ -28,6 +28,7 @@ export const managedServices: Suite = {
   proves:
     "the manual's files for Amazon MSK, Confluent Cloud and Event Hubs log in at mocks, with Java's tools and with Odradek's",
   inputs: ['packages/client', 'packages/cli/src/profiles', 'docs/client/managed-services.md'],
+  ciParts: [],
   run: runServices,
 };
 

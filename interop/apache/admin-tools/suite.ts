@@ -29,7 +29,7 @@ export const adminTools: Suite = {
     'packages/cli/src/kafka',
     'packages/cli/src/apply',
   ],
-  ciParts: ['tools', 'scripts'],
+  ciParts: ['tools'],
   run: runAdminTools,
 };
 

@@ -1,7 +1,6 @@
 /**
  * The suite "image": builds the Dockerfile with buildah, and runs the result with bubblewrap. It needs
- * root, `mmdebstrap`, Debian's packages and npm's registry. Its short case is in the suite "packages", which has
- * packed already.
+ * root, `mmdebstrap`, Debian's packages and npm's registry.
  */
 import { runParts } from '../../harness/programs/servers.ts';
 import type { Suite } from '../../harness/suite.ts';

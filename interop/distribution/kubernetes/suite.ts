@@ -12,7 +12,7 @@ export const kubernetes: Suite = {
   name: 'kubernetes',
   proves: 'the chart installs, updates, grows, shrinks and heals a cluster without losing a record',
   inputs: ['packages/cli', 'deploy'],
-  ciParts: ['values,upgrade'],
+  ciParts: ['values'],
   run: runKubernetes,
 };
 

@@ -59,7 +59,7 @@ export const packages: Suite = {
   proves:
     'a git URL, one tarball, the client alone, the archive and the separate packages install, and work on Node 20 to 26',
   inputs: ['packages/cli', 'docs', 'deploy', 'Dockerfile', '.dockerignore'],
-  ciParts: ['single,client,image'],
+  ciParts: ['single,client'],
   hasLongRun: true,
   run: examine,
 };

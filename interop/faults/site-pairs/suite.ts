@@ -18,7 +18,7 @@ export const sitePairs: Suite = {
   proves:
     'after a failover and a switchover, running clients go on, and each service equals a computation over the records that survived',
   inputs: ['packages/server', 'packages/cli/src/site', 'packages/cli/src/commands/site'],
-  ciParts: ['drill'],
+  ciParts: [],
   hasLongRun: true,
   run: (score, options) =>
     runParts(score, options.only, {

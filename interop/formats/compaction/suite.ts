@@ -38,6 +38,7 @@ export const compaction: Suite = {
   proves:
     'Apache Kafka’s tester finds the last value of each key, and Apache Kafka reads compacted logs',
   inputs: ['packages/broker'],
+  ciParts: [],
   hasLongRun: true,
   run: runCompaction,
 };
