@@ -11,8 +11,9 @@ import { startServer } from '@odradek/server';
 import { isLongRun } from '@odradek/world/testing/run-length';
 import { Connectors } from './runner/connectors.ts';
 
-// The test on a given cluster runs `customer-sync`, and the one in SQL runs `clickstream`.
+// The test on a given cluster runs `customer-sync`.
 const further = [
+  'payments',
   'clickstream',
   'market-risk',
   'orders',
@@ -21,7 +22,7 @@ const further = [
   'patients',
   'logs',
 ];
-const names = ['fraud', 'payments', ...(isLongRun ? further : [])];
+const names = ['fraud', ...(isLongRun ? further : [])];
 
 const example = (...args: string[]) =>
   promisify(execFile)(process.execPath, [join(import.meta.dirname, 'runner/main.ts'), ...args]);
@@ -29,11 +30,12 @@ const example = (...args: string[]) =>
 suite('with --check', { concurrency: 2 }, () => {
   for (const name of names)
     test(name, async () => assert.match((await example(name, '--check')).stdout, /s {2}ok: /));
-  test('clickstream in SQL', async () =>
-    assert.match(
-      (await example('clickstream', '--check', '--engine=sql')).stdout,
-      /ok: .*also-viewed/,
-    ));
+  if (isLongRun)
+    test('clickstream in SQL', async () =>
+      assert.match(
+        (await example('clickstream', '--check', '--engine=sql')).stdout,
+        /ok: .*also-viewed/,
+      ));
 });
 
 test('on a given cluster, an example removes its connectors, and refuses to run twice', async () => {

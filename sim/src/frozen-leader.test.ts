@@ -1,7 +1,9 @@
 /** Our clients and the controller when a leader stops responding without closing a connection. */
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Client } from '@odradek/client/any-world';
+import { isLongRun } from '@odradek/world/testing/run-length';
 import { Cluster } from './cluster/cluster.ts';
 import { Probes } from './cluster/probes.ts';
 import { Simulation } from './machine/simulation.ts';
@@ -65,7 +67,7 @@ function play(seed: number, settings: Readonly<Record<string, string>>): Promise
   return cluster.simulation.play(() => longestDelayMs(cluster), { untilMs: 600_000 });
 }
 
-for (const seed of [1, 2, 3, 4]) {
+for (const seed of isLongRun ? [1, 2, 3, 4] : [1]) {
   test(`clients continue with the new leader, once and in order (seed ${seed})`, async () => {
     const delayMs = await play(seed, {});
     assert.ok(delayMs > 1500 && delayMs < 5000, `${delayMs} ms`);

@@ -1,10 +1,12 @@
 /** The ways to match that are not compared with Flink give the same results as the one that is. */
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { isLongRun } from '@odradek/world/testing/run-length';
 import { caseOf } from './cases.ts';
 import { runOurs } from './twin.ts';
 
-const COUNT = 1000;
+const COUNT = isLongRun ? 1000 : 200;
 
 test('with the state on disk', () => {
   for (let seed = 1; seed <= COUNT; seed++) {

@@ -1,10 +1,12 @@
 /** Streams with the serdes of a real schema registry, and without a call of `prepare`. */
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type Serde, serdes } from '@odradek/client';
 import { RegistrySerde, type RegistrySerdeOptions } from '@odradek/client/schema-registry';
 import { JoinWindows, KafkaStreams, StreamsBuilder, TopologyTestDriver } from '@odradek/streams';
 import { until } from '@odradek/world/testing';
+import { isLongRun } from '@odradek/world/testing/run-length';
 import { wrapping } from '../../../packages/streams/src/records/preparable.ts';
 import { inputsOf } from './inputs.ts';
 import { type Pair, texts } from './pairs/pair.ts';
@@ -91,6 +93,7 @@ for (const [schemaType, schema] of [
   ['JSON', { type: 'object', properties: { text: { type: 'string' } } }],
   ['PROTOBUF', 'syntax = "proto3"; message Text { string text = 1; }'],
 ] as const) {
+  if (schemaType !== 'AVRO' && !isLongRun) continue;
   test(`all topologies give the same results with ${schemaType} as with texts`, async () => {
     const differing: string[] = [];
     for (const pair of pairs) {

@@ -1,5 +1,6 @@
 /** Changes a cluster of real processes with the commands of the manual, while a producer writes. */
 // Runs in a process of its own, since it waits for real nodes for minutes.
+
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,43 +8,45 @@ import test from 'node:test';
 import { setTimeout as pause } from 'node:timers/promises';
 import { Client, type ClientOptions } from '@odradek/client';
 import { askWorker } from '@odradek/connect/remote';
+import { isLongRun } from '@odradek/world/testing/run-length';
 import { ManualPage } from './testing/manual-page.ts';
 
 const SECURING = 'secure-a-running-cluster.md';
 const SEND_INTERVAL_MS = 100;
 
 // One cluster serves both pages, because its start is a good part of the time.
-test('a cluster gets a disk, TLS, logins and ACLs, and no write fails or is lost', {
-  timeout: 600_000,
-}, async () => {
-  await using page = await ManualPage.open('one-node-to-three.md', SECURING);
-  await page.runThrough('Replicate the topics');
-  await createConnector(page);
-  const servers = page.withPorts('localhost:9092,localhost:9094,localhost:9096');
-  await using plain = new Writer('plain', { bootstrapServers: servers });
+if (isLongRun)
+  test('a cluster gets a disk, TLS, logins and ACLs, and no write fails or is lost', {
+    timeout: 600_000,
+  }, async () => {
+    await using page = await ManualPage.open('one-node-to-three.md', SECURING);
+    await page.runThrough('Replicate the topics');
+    await createConnector(page);
+    const servers = page.withPorts('localhost:9092,localhost:9094,localhost:9096');
+    await using plain = new Writer('plain', { bootstrapServers: servers });
 
-  page.turnTo('add-a-disk.md');
-  await page.runThrough('Move replicas onto it');
-  assert.match(await page.run('ls disk2'), /^\S+-\d+$/m);
-  await moveWrittenPartition(page, servers);
-  await page.runThrough();
-  await page.run('rm -r disk2');
+    page.turnTo('add-a-disk.md');
+    await page.runThrough('Move replicas onto it');
+    assert.match(await page.run('ls disk2'), /^\S+-\d+$/m);
+    await moveWrittenPartition(page, servers);
+    await page.runThrough();
+    await page.run('rm -r disk2');
 
-  page.turnTo(SECURING);
-  await page.runThrough('Move the clients');
-  await using shop = new Writer('shop', loginOf(page, 'shop'));
-  await page.runThrough('Add the ACLs');
-  const acknowledged = await plain.stop();
-  await page.runThrough();
-  acknowledged.push(...(await shop.stop()), 'first', 'secured');
+    page.turnTo(SECURING);
+    await page.runThrough('Move the clients');
+    await using shop = new Writer('shop', loginOf(page, 'shop'));
+    await page.runThrough('Add the ACLs');
+    const acknowledged = await plain.stop();
+    await page.runThrough();
+    acknowledged.push(...(await shop.stop()), 'first', 'secured');
 
-  const consume = 'bin/odradek consume --from-beginning --until-end --command-config';
-  const stored = await page.run(`${consume} shop.properties orders`);
-  assert.deepEqual(stored.trimEnd().split('\n').sort(), acknowledged.sort());
-  await page.run(`echo after >> lines
+    const consume = 'bin/odradek consume --from-beginning --until-end --command-config';
+    const stored = await page.run(`${consume} shop.properties orders`);
+    assert.deepEqual(stored.trimEnd().split('\n').sort(), acknowledged.sort());
+    await page.run(`echo after >> lines
     until ${consume} admin.properties lines | grep after; do sleep 1; done`);
-  await checkRefusals(page);
-});
+    await checkRefusals(page);
+  });
 
 async function createConnector(page: ManualPage): Promise<void> {
   await page.run('echo before > lines; bin/odradek topics create lines --replication-factor 3');

@@ -12,41 +12,43 @@ import { ManualPage } from './testing/manual-page.ts';
 const PAGE = 'one-node-to-three.md';
 const slow = { timeout: 400_000 };
 
-test(
-  'all services survive the way to three nodes, the loss of the first, and the way back',
-  slow,
-  async () => {
-    await using page = await ManualPage.open(PAGE);
-    await page.runThrough('The node that you have');
-    await createConnector(page);
-    await useServices(page, 1);
-    await page.runThrough('Add two nodes');
-    await page.run('bin/odradek topics alter lines --replication-factor 3');
-    await page.runThrough('Replicate the topics');
-    assert.deepEqual(await replicaCounts(page), [3]);
-    await page.runThrough('Stop node 1');
-    await useServices(page, 2, 'localhost:9094', 'localhost:8181');
-    await page.runThrough('Start node 1 with its file');
-    for (const [line, words] of [
-      ['orders --replication-factor 4', /there are brokers for 3/],
-      ['orders --replication-factor 1', /has min.insync.replicas=2/],
-      ['missing --replication-factor 1', /missing/],
-      ['my-offsets --replication-factor 2', /would grow to 3 replicas again/],
-    ] as const) {
-      assert.match(await refused(page, `topics alter ${line}`), words);
-    }
-    assert.match(
-      await refused(page, 'cluster drain --broker 2,3'),
-      /topics alter (lines orders|orders lines) --replication-factor 1/,
-    );
-    assert.deepEqual(await replicaCounts(page), [3]);
-    await page.run(`bin/odradek configs alter topic lines --set min.insync.replicas=1
+// For each change, `recovery-pages.test.ts` follows this page to three nodes, and stops the first.
+if (isLongRun)
+  test(
+    'all services survive the way to three nodes, the loss of the first, and the way back',
+    slow,
+    async () => {
+      await using page = await ManualPage.open(PAGE);
+      await page.runThrough('The node that you have');
+      await createConnector(page);
+      await useServices(page, 1);
+      await page.runThrough('Add two nodes');
+      await page.run('bin/odradek topics alter lines --replication-factor 3');
+      await page.runThrough('Replicate the topics');
+      assert.deepEqual(await replicaCounts(page), [3]);
+      await page.runThrough('Stop node 1');
+      await useServices(page, 2, 'localhost:9094', 'localhost:8181');
+      await page.runThrough('Start node 1 with its file');
+      for (const [line, words] of [
+        ['orders --replication-factor 4', /there are brokers for 3/],
+        ['orders --replication-factor 1', /has min.insync.replicas=2/],
+        ['missing --replication-factor 1', /missing/],
+        ['my-offsets --replication-factor 2', /would grow to 3 replicas again/],
+      ] as const) {
+        assert.match(await refused(page, `topics alter ${line}`), words);
+      }
+      assert.match(
+        await refused(page, 'cluster drain --broker 2,3'),
+        /topics alter (lines orders|orders lines) --replication-factor 1/,
+      );
+      assert.deepEqual(await replicaCounts(page), [3]);
+      await page.run(`bin/odradek configs alter topic lines --set min.insync.replicas=1
     bin/odradek topics alter lines --replication-factor 1`);
-    await page.runThrough();
-    assert.deepEqual(await replicaCounts(page), [1]);
-    await useServices(page, 3);
-  },
-);
+      await page.runThrough();
+      assert.deepEqual(await replicaCounts(page), [1]);
+      await useServices(page, 3);
+    },
+  );
 
 if (isLongRun)
   test(

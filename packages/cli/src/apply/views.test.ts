@@ -1,4 +1,5 @@
 /** Views as an operator meets them: in `odradek apply`, the doctor, the metrics and a restore. */
+
 import assert from 'node:assert/strict';
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -10,6 +11,7 @@ import { NodeWithServices } from '@odradek/server';
 import { SqlClient } from '@odradek/sql';
 import { eventually } from '@odradek/world/testing';
 import { freePorts } from '@odradek/world/testing/free-ports';
+import { isLongRun } from '@odradek/world/testing/run-length';
 import { run } from '../testing/stage.ts';
 
 const folder = mkdtempDisposableSync(join(tmpdir(), 'odradek-apply-views-'));
@@ -150,23 +152,24 @@ test('a bad record shows in the metrics and to the doctor, and a pause is no fau
   assert.deepEqual(remarks, ['These views are paused, and their lag is not checked: totals.']);
 });
 
-test('a restore says that views stop, and its advice brings them back', async () => {
-  const store = join(folder.path, 'backups');
-  assert.equal((await run(`backup ${store} ${brokers}`)).status, 0);
-  const other = await startCluster();
-  const restored = await run(`restore ${store} ${other.brokers}`);
-  assert.equal(restored.status, 0, restored.error);
-  assert.match(restored.error, /SQL views in _sql-catalog will fail/);
-  await other.untilStates('failed,paused');
-  const { out } = await run(`doctor ${other.where}`);
-  assert.match(out, /large \(failed\): .* created again/);
-  assert.doesNotMatch(out, /_sql-view-/);
-  for (const name of ['large', 'totals']) await other.sql.query(`DROP MATERIALIZED VIEW ${name}`);
-  await other.client.admin().deleteTopics(['large', 'totals', 'totals-rejected']);
-  const again = await other.apply(declared());
-  assert.equal(again.status, 0, again.error);
-  await other.untilStates('running,running');
-});
+if (isLongRun)
+  test('a restore says that views stop, and its advice brings them back', async () => {
+    const store = join(folder.path, 'backups');
+    assert.equal((await run(`backup ${store} ${brokers}`)).status, 0);
+    const other = await startCluster();
+    const restored = await run(`restore ${store} ${other.brokers}`);
+    assert.equal(restored.status, 0, restored.error);
+    assert.match(restored.error, /SQL views in _sql-catalog will fail/);
+    await other.untilStates('failed,paused');
+    const { out } = await run(`doctor ${other.where}`);
+    assert.match(out, /large \(failed\): .* created again/);
+    assert.doesNotMatch(out, /_sql-view-/);
+    for (const name of ['large', 'totals']) await other.sql.query(`DROP MATERIALIZED VIEW ${name}`);
+    await other.client.admin().deleteTopics(['large', 'totals', 'totals-rejected']);
+    const again = await other.apply(declared());
+    assert.equal(again.status, 0, again.error);
+    await other.untilStates('running,running');
+  });
 
 test('pruning drops a view after its readers', async () => {
   const { out, error } = await apply(inputs, '--prune', 'views=totals', '--prune', 'views=large');

@@ -57,7 +57,7 @@ async function connect(
   return text === '' ? undefined : JSON.parse(text);
 }
 
-for (const ending of isLongRun ? ['promote', 'fail-over'] : ['fail-over']) {
+for (const ending of isLongRun ? ['promote', 'fail-over'] : []) {
   test(`connectors, a Streams application and a view go on after links ${ending}`, async () => {
     using folder = mkdtempDisposableSync(join(tmpdir(), 'odradek-link-'));
     const path = (name: string): string => join(folder.path, name);

@@ -1,7 +1,9 @@
 /** Random trees of table operators end with the rows that a computation from all input gives. Java shares some faults, so it is no oracle for this. */
+
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { serdes } from '@odradek/client';
+import { isLongRun } from '@odradek/world/testing/run-length';
 import fc from 'fast-check';
 import { type KTable, StreamsBuilder, TopologyTestDriver } from '../index.ts';
 import { playApplication } from '../testing/application.ts';
@@ -225,5 +227,5 @@ test('so they are with partitions, a cache and a restart', async () => {
       );
     }),
   );
-  await fc.assert(property, { numRuns: 10 });
+  await fc.assert(property, { numRuns: isLongRun ? 10 : 3 });
 });

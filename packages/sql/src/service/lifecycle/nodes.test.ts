@@ -106,97 +106,101 @@ if (isLongRun)
     });
   });
 
-test('three nodes share a view, answer lookups for each other, and take over', async () => {
-  const ports = await freePorts(6);
-  const voters = [1, 2, 3].map((id) => `${id}@127.0.0.1:${ports[id + 2]}`).join();
-  const start = async (id: number) => {
-    const settings = {
-      ...quickGroups,
-      'process.roles': 'broker,controller',
-      'node.id': String(id),
-      'controller.quorum.voters': voters,
-      'controller.listener.names': 'CONTROLLER',
-      listeners: `PLAINTEXT://127.0.0.1:${ports[id - 1]},CONTROLLER://127.0.0.1:${ports[id + 2]}`,
-      'default.replication.factor': '3',
-      'schema.registry.listener': 'http://127.0.0.1:0',
-      'sql.listener': 'http://127.0.0.1:0',
+if (isLongRun)
+  test('three nodes share a view, answer lookups for each other, and take over', async () => {
+    const ports = await freePorts(6);
+    const voters = [1, 2, 3].map((id) => `${id}@127.0.0.1:${ports[id + 2]}`).join();
+    const start = async (id: number) => {
+      const settings = {
+        ...quickGroups,
+        'process.roles': 'broker,controller',
+        'node.id': String(id),
+        'controller.quorum.voters': voters,
+        'controller.listener.names': 'CONTROLLER',
+        listeners: `PLAINTEXT://127.0.0.1:${ports[id - 1]},CONTROLLER://127.0.0.1:${ports[id + 2]}`,
+        'default.replication.factor': '3',
+        'schema.registry.listener': 'http://127.0.0.1:0',
+        'sql.listener': 'http://127.0.0.1:0',
+      };
+      const node = await NodeWithServices.start({
+        settings: new Map(Object.entries(settings)),
+        clusterId: 'MkU3OEVBNTcwNTJENDM2Qg',
+        inMemory: true,
+        report: { level: 'error' },
+      });
+      let stopped: Promise<void> | undefined;
+      return {
+        bootstrapServers: node.bootstrapServers,
+        registryUrl: node.urls.get('schema.registry.listener') ?? '',
+        sqlUrl: node.urls.get('sql.listener') ?? '',
+        stop: () => (stopped ??= node.stop()),
+      };
     };
-    const node = await NodeWithServices.start({
-      settings: new Map(Object.entries(settings)),
-      clusterId: 'MkU3OEVBNTcwNTJENDM2Qg',
-      inMemory: true,
-      report: { level: 'error' },
-    });
-    let stopped: Promise<void> | undefined;
-    return {
-      bootstrapServers: node.bootstrapServers,
-      registryUrl: node.urls.get('schema.registry.listener') ?? '',
-      sqlUrl: node.urls.get('sql.listener') ?? '',
-      stop: () => (stopped ??= node.stop()),
-    };
-  };
-  await using stack = new AsyncDisposableStack();
-  const nodes = await Promise.all([start(1), start(2), start(3)]);
-  stack.defer(async () => void (await Promise.all(nodes.map((node) => node.stop()))));
-  const [first, second] = nodes;
-  const client = stack.use(
-    new Client({ bootstrapServers: second.bootstrapServers, logLevel: 'error' }),
-  );
-  await eventually(() => client.admin().createTopics([{ name: 'events', partitions: 3 }]));
-  await sendEachKey(client);
-  const sql = new SqlClient({ url: first.sqlUrl });
-  await sql.run(CREATE).then(({ batches }) => Array.fromAsync(batches));
-  const observer = await observerOf(stack, second.bootstrapServers, second.registryUrl);
-  await eventually(async () =>
-    assert.equal((await untilState(observer, 'counts', 'running')).workers.length, 3),
-  );
-
-  const byKeys = `FROM counts WHERE k IN (${KEYS.join()}) ORDER BY k`;
-  const untilLookedUp = (n: number) =>
-    eventually(async () => {
-      const { rows, recordCount } = await resultOf(observer, byKeys);
-      assert.deepEqual([rows, recordCount], [countsOf(n), 0]);
-    }, queryPause);
-  await untilLookedUp(1);
-  await eventually(
-    async () =>
-      assert.match(JSON.stringify(await sql.query(`EXPLAIN ${byKeys}`)), /looks up 6 keys/),
-    queryPause,
-  );
-
-  await first.stop();
-  await sendEachKey(client);
-  await untilRows(observer, 'FROM counts ORDER BY k', countsOf(2));
-  await untilLookedUp(2);
-  const { body } = await sendHttp(`${second.sqlUrl}/views`, { timeoutMs: 30_000 });
-  const [status] = JSON.parse(body.toString()) as ViewStatus[];
-  assert.deepEqual([status?.name, status?.workers.length], ['counts', 2]);
-});
-
-test('a node without a worker leaves its views to a separate service', async () => {
-  // Other test files share this process.
-  const earlier = new Set(processesOf('view-process'));
-  await using node = await startServer({
-    settings: { ...quickGroups, 'sql.views.worker.enable': 'false' },
-  });
-  const { bootstrapServers, registryUrl: url } = node;
-  await using client = new Client({ bootstrapServers, logLevel: 'error' });
-  await client.admin().createTopics([{ name: 'events' }]);
-  await sendEachKey(client);
-  const sql = new SqlClient({ url: node.sqlUrl });
-  await sql.query(CREATE);
-  const states = async () => (await sql.query('SHOW VIEWS')).map(({ state, lag }) => [state, lag]);
-  await eventually(async () => assert.deepEqual(await states(), [['waiting', 6n]]), queryPause);
-  await using _separate = await startStandaloneSql(
-    { listeners: 'http://127.0.0.1:0' },
-    { client: { bootstrapServers }, registry: { url } },
-  );
-  await eventually(async () => {
-    assert.deepEqual(await sql.query('SELECT n FROM counts WHERE k = 2'), [{ n: 1n }]);
-    assert.match(
-      JSON.stringify(await sql.query('EXPLAIN FROM counts WHERE k = 2')),
-      /looks up 1 key/,
+    await using stack = new AsyncDisposableStack();
+    const nodes = await Promise.all([start(1), start(2), start(3)]);
+    stack.defer(async () => void (await Promise.all(nodes.map((node) => node.stop()))));
+    const [first, second] = nodes;
+    const client = stack.use(
+      new Client({ bootstrapServers: second.bootstrapServers, logLevel: 'error' }),
     );
-  }, queryPause);
-  assert.equal(new Set(processesOf('view-process')).difference(earlier).size, 1);
-});
+    await eventually(() => client.admin().createTopics([{ name: 'events', partitions: 3 }]));
+    await sendEachKey(client);
+    const sql = new SqlClient({ url: first.sqlUrl });
+    await sql.run(CREATE).then(({ batches }) => Array.fromAsync(batches));
+    const observer = await observerOf(stack, second.bootstrapServers, second.registryUrl);
+    await eventually(async () =>
+      assert.equal((await untilState(observer, 'counts', 'running')).workers.length, 3),
+    );
+
+    const byKeys = `FROM counts WHERE k IN (${KEYS.join()}) ORDER BY k`;
+    const untilLookedUp = (n: number) =>
+      eventually(async () => {
+        const { rows, recordCount } = await resultOf(observer, byKeys);
+        assert.deepEqual([rows, recordCount], [countsOf(n), 0]);
+      }, queryPause);
+    await untilLookedUp(1);
+    await eventually(
+      async () =>
+        assert.match(JSON.stringify(await sql.query(`EXPLAIN ${byKeys}`)), /looks up 6 keys/),
+      queryPause,
+    );
+
+    await first.stop();
+    await sendEachKey(client);
+    await untilRows(observer, 'FROM counts ORDER BY k', countsOf(2));
+    await untilLookedUp(2);
+    const { body } = await sendHttp(`${second.sqlUrl}/views`, { timeoutMs: 30_000 });
+    const [status] = JSON.parse(body.toString()) as ViewStatus[];
+    assert.deepEqual([status?.name, status?.workers.length], ['counts', 2]);
+  });
+
+// For each change, `rights.test.ts` runs a separate service.
+if (isLongRun)
+  test('a node without a worker leaves its views to a separate service', async () => {
+    // Other test files share this process.
+    const earlier = new Set(processesOf('view-process'));
+    await using node = await startServer({
+      settings: { ...quickGroups, 'sql.views.worker.enable': 'false' },
+    });
+    const { bootstrapServers, registryUrl: url } = node;
+    await using client = new Client({ bootstrapServers, logLevel: 'error' });
+    await client.admin().createTopics([{ name: 'events' }]);
+    await sendEachKey(client);
+    const sql = new SqlClient({ url: node.sqlUrl });
+    await sql.query(CREATE);
+    const states = async () =>
+      (await sql.query('SHOW VIEWS')).map(({ state, lag }) => [state, lag]);
+    await eventually(async () => assert.deepEqual(await states(), [['waiting', 6n]]), queryPause);
+    await using _separate = await startStandaloneSql(
+      { listeners: 'http://127.0.0.1:0' },
+      { client: { bootstrapServers }, registry: { url } },
+    );
+    await eventually(async () => {
+      assert.deepEqual(await sql.query('SELECT n FROM counts WHERE k = 2'), [{ n: 1n }]);
+      assert.match(
+        JSON.stringify(await sql.query('EXPLAIN FROM counts WHERE k = 2')),
+        /looks up 1 key/,
+      );
+    }, queryPause);
+    assert.equal(new Set(processesOf('view-process')).difference(earlier).size, 1);
+  });

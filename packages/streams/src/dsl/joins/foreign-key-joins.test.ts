@@ -1,6 +1,7 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import { Client, serdes } from '@odradek/client/any-world';
+import { isLongRun } from '@odradek/world/testing/run-length';
 import fc from 'fast-check';
 import { BOOTSTRAP, playWithBroker } from '../../../../client/src/testing/simulated-broker.ts';
 import { StreamsBuilder, type Topology, TopologyTestDriver } from '../../index.ts';
@@ -129,7 +130,7 @@ suite('a join by foreign keys', () => {
           );
         }),
       );
-      await fc.assert(property, { numRuns: 25, endOnFailure: true });
+      await fc.assert(property, { numRuns: isLongRun ? 25 : 6, endOnFailure: true });
     });
   }
 
