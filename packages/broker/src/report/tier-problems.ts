@@ -20,32 +20,33 @@ export const tierProblems = problemCatalog({
     severity: 'data-lost',
     meaning: 'The remote store has no segment for some offsets of a partition.',
     advice:
-      'If remote.log.storage.url or a mount has changed, change it back. Otherwise restore the objects, or give the records up with odradek delete-records.',
+      'If remote.log.storage.url or a mount has changed, change it back. Otherwise restore the objects, or accept the loss of the records and remove them with odradek delete-records.',
     details: ['topic', 'partition', 'fromOffset', 'toOffset'],
   },
   'tier.segment-unreadable': {
     severity: 'data-lost',
     meaning: 'An object of a remote segment is missing or damaged.',
-    advice: 'Restore the object, or give the records up with odradek delete-records.',
+    advice:
+      'Restore the object, or accept the loss of the records and remove them with odradek delete-records.',
     details: ['topic', 'partition', 'fromOffset', 'toOffset'],
   },
   'tier.start-unexplained': {
     severity: 'data-in-doubt',
     meaning:
-      'A log starts later than any known deletion explains, so its earlier objects are kept.',
+      "A partition's log starts at a later offset than any known deletion explains, so the broker keeps the remote objects before that offset.",
     advice: 'See "A log that starts too late" in docs/operate/tiered-storage.md.',
   },
   'tier.store-not-shared': {
     severity: 'data-in-doubt',
     meaning:
-      "A broker's store has nothing from another broker, so they probably use different stores.",
+      "One broker's remote store contains no objects from another broker, so the two brokers probably use different stores.",
     advice:
-      'Give all nodes the same remote.log.storage.url. A directory must be one shared file system.',
+      'Give all nodes the same remote.log.storage.url. If the store is a directory, it must be on a file system that all nodes share.',
   },
   'tier.store-not-set': {
     severity: 'stalled',
     meaning: 'A broker has a replica of a tiered topic, but no remote store.',
-    advice: 'Set remote.log.storage.url as on the other nodes.',
+    advice: 'Set remote.log.storage.url on this broker to the same value as on the other nodes.',
   },
 });
 

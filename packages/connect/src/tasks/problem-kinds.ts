@@ -2,7 +2,7 @@
 import { problemKind } from '../plugin/problem.ts';
 
 const SEND_AGAIN =
-  'Have the source send the records again: for change capture, with odradek connect snapshot.';
+  'Make the source connector send the records again. For change capture, run odradek connect snapshot.';
 
 export const retrying = problemKind({
   code: 'task.retrying',
@@ -10,21 +10,21 @@ export const retrying = problemKind({
   subject: 'step',
   meaning:
     'A step of the task has failed for a reason that may be temporary, and is being retried.',
-  advice: 'The task goes on by itself when the cause is gone.',
+  advice: 'The task resumes automatically when the cause is gone.',
 });
 
 export const restarted = problemKind({
   code: 'task.restarted',
   severity: 'stalled',
   meaning: 'The task was restarted after a failure, and has written nothing since.',
-  advice: 'If it fails again, remove the cause of that failure.',
+  advice: 'If the task fails again, fix the cause of the failure.',
 });
 
 export const slowWrite = problemKind({
   code: 'task.slow-write',
   severity: 'stalled',
   meaning: 'A write has not returned within 30 seconds.',
-  advice: 'Check the system that it writes to, and the network.',
+  advice: 'Check the system that the task writes to, and the network.',
 });
 
 export const skipping = problemKind({
@@ -32,14 +32,16 @@ export const skipping = problemKind({
   severity: 'data-in-doubt',
   subject: 'topic',
   meaning: 'Because of `errors.tolerance=all`, 100 or more records in a row were skipped.',
-  advice: 'Check that setting; errors.log.enable=true logs each record that is skipped.',
+  advice:
+    'Check the setting that the message names. To log each skipped record, set errors.log.enable=true.',
 });
 
 export const unsafeSetting = problemKind({
   code: 'connector.unknown-setting',
   severity: 'data-in-doubt',
   subject: 'setting',
-  meaning: 'A stored setting has no effect, although it looks like a filter or like security.',
+  meaning:
+    "A setting in the connector's stored configuration has no effect, although its name suggests a filter or a security setting.",
   advice: 'Correct or remove the setting.',
 });
 
@@ -47,8 +49,9 @@ export const topicMissing = problemKind({
   code: 'source.topic-missing',
   severity: 'stalled',
   subject: 'topic',
-  meaning: 'A topic of the source was deleted, and the brokers do not create topics.',
-  advice: 'Create it again.',
+  meaning:
+    'A topic that the source connector writes to was deleted, and the brokers do not create topics automatically.',
+  advice: 'Create the topic again.',
 });
 
 export const recordsRefused = problemKind({
@@ -65,14 +68,15 @@ export const keysChanged = problemKind({
   subject: 'topic',
   meaning: 'The format of the keys has changed, so the keys now map to different partitions.',
   advice:
-    'A reader that was behind may get their earlier records last, and one that uses only the former fields may mix up rows: check its copy.',
+    "A consumer that was lagging may get a key's older records after its newer records. A consumer that uses only the former key fields may mix up rows. Check the data that such consumers have written.",
 });
 
 export const logKept = problemKind({
   code: 'source.log-kept',
   severity: 'remark',
   subject: 'slot',
-  meaning: 'A database keeps its log for a source that is paused, stopped or failing.',
+  meaning:
+    'A database is retaining its transaction log for a source connector that is paused, stopped or failing.',
   advice: 'The log grows until the connector reads again.',
 });
 
@@ -80,23 +84,25 @@ export const tooMuchLogKept = problemKind({
   code: 'source.too-much-log-kept',
   severity: 'remark',
   subject: 'slot',
-  meaning: 'A database keeps more of its log for a source than the limit for a warning.',
+  meaning:
+    'The transaction log that a database retains for a source connector has grown beyond the warning threshold.',
   advice:
-    "This can fill the database's disk. Let the connector catch up, or delete it and run the statements that odradek connect delete prints.",
+    "The retained log can fill the database's disk. Let the connector catch up, or delete it and run the statements that odradek connect delete prints.",
 });
 
 export const noTopics = problemKind({
   code: 'sink.no-topics',
   severity: 'stalled',
   meaning: 'The sink finds none of its topics.',
-  advice: "Check the topics' names, and that the sink may read them.",
+  advice: 'Check the topic names, and check that the sink has permission to read the topics.',
 });
 
 export const topicDenied = problemKind({
   code: 'sink.topic-denied',
   severity: 'stalled',
   meaning: 'The sink has lost the permission to read a topic.',
-  advice: 'Grant Read again, or leave that out of topics or topics.regex.',
+  advice:
+    'Grant Read on the topic again, or remove the topic from the setting topics or topics.regex.',
 });
 
 export const recordsDeleted = problemKind({
@@ -112,7 +118,7 @@ export const lateStart = problemKind({
   severity: 'data-in-doubt',
   subject: 'topic',
   meaning:
-    'A sink that copies by key has started on a topic whose first records had already been deleted.',
+    'A sink that keeps the latest record of each key has started on a topic whose first records had already been deleted.',
   advice: SEND_AGAIN,
 });
 
@@ -129,9 +135,9 @@ export const partitionsAdded = problemKind({
   severity: 'data-in-doubt',
   subject: 'topic',
   meaning:
-    'Partitions were added to a topic that is copied by key, which moves keys to other partitions.',
+    'Partitions were added to a topic, so keys have moved to other partitions. The move affects this sink because it keeps the latest record of each key.',
   advice:
-    'If the sink was behind then, older records may have replaced newer ones: check the copy.',
+    "If the sink was lagging when the partitions were added, older records may have replaced newer ones. Check the data in the sink's destination.",
 });
 
 export const replayOutOfOrder = problemKind({
@@ -139,17 +145,17 @@ export const replayOutOfOrder = problemKind({
   severity: 'data-in-doubt',
   subject: 'topic',
   meaning:
-    'A sink that copies by key is reading records that were written before their keys moved to other partitions.',
-  advice: 'When it has caught up, empty the copy and take a snapshot of the source.',
+    'A sink that keeps the latest record of each key is reading records that were written before their keys moved to other partitions.',
+  advice: 'When the sink has caught up, empty its destination and take a snapshot of the source.',
 });
 
 export const destinationChanged = problemKind({
   code: 'sink.destination-changed',
   severity: 'data-in-doubt',
   meaning:
-    'A sink that copies by key continues from its stored offsets, but now writes to a different destination.',
+    'A sink that keeps the latest record of each key continues from its stored offsets, but now writes to a different destination.',
   advice:
-    'Unless that is the same copy, it lacks the changes that went there: check it with odradek connect verify, or empty it and reset the offsets of this connector.',
+    'Unless both destinations are in fact the same copy of the data, the new destination lacks the changes that were written to the old one. Check the new destination with odradek connect verify, or empty it and reset the offsets of this connector.',
 });
 
 export const offsetsDeleted = problemKind({
@@ -158,14 +164,16 @@ export const offsetsDeleted = problemKind({
   subject: 'topic',
   meaning: "The offsets of the sink's group were deleted.",
   advice:
-    'The sink goes on by auto.offset.reset, so it may repeat or skip records: check the copy.',
+    "The sink resumes at the position that auto.offset.reset selects, so it may repeat or skip records. Check the data in the sink's destination.",
 });
 
 export const lateWrite = problemKind({
   code: 'sink.late-write',
   severity: 'data-in-doubt',
-  meaning: 'A task lost its partitions during a write, which may have replaced newer data.',
-  advice: "Compare the copy, or reset the connector's offsets to before that time.",
+  meaning:
+    'A task lost its partitions during a write, and that write may have overwritten newer data.',
+  advice:
+    "Compare the sink's destination with the source data, or reset the connector's offsets to a point before the late write.",
 });
 
 export const pluginProblem = problemKind({

@@ -5,6 +5,7 @@ export const similarFieldKept = problemKind({
   code: 'transform.similar-field-kept',
   severity: 'data-in-doubt',
   subject: 'field',
-  meaning: 'ReplaceField keeps a field whose name differs only in spelling from an excluded one.',
-  advice: 'To remove it, add it to exclude.',
+  meaning:
+    "The transform ReplaceField keeps a field whose name is a different spelling of an excluded field's name.",
+  advice: "To remove that field too, add its name to the transform's setting exclude.",
 });

@@ -17,7 +17,7 @@ export const keysRewritten = problemKind({
   severity: 'data-in-doubt',
   subject: 'table',
   meaning:
-    'PostgreSQL has rewritten a key column, and does not tell whether its values have changed. If they have, the topic and its copies also have the rows under their former keys. A truncate event of the table ends this problem.',
+    "PostgreSQL has rewritten a key column, and the connector cannot tell whether the column's values have changed. If the values have changed, the topic and its copies also have the rows under their former keys. A truncate event of the table ends this problem.",
   advice:
     'If the migration has only changed the type, acknowledge this problem. If a USING clause has computed other values, first follow the advice of capture.surplus-rows.',
 });
@@ -27,7 +27,7 @@ export const snapshotNeeded = problemKind({
   severity: 'data-in-doubt',
   subject: 'table',
   meaning:
-    'Copies may lack rows or values of a table, and the connector takes no snapshot by itself. A snapshot of the table ends this problem.',
+    'Downstream copies of a table may lack rows or values, and the connector takes no snapshot by itself. A snapshot of the table ends this problem.',
   advice: 'Run odradek connect snapshot for the table.',
 });
 
@@ -38,7 +38,7 @@ export const tableSetAside = problemKind({
   meaning:
     "The schema registry refuses the schema of a table. The connector skips that table's changes and continues with the other tables. Once the registry accepts the schema, a snapshot makes up for the skipped changes.",
   advice:
-    'If its readers can take the new schema, set the compatibility of the subject to NONE; otherwise undo the change. The table then catches up by itself.',
+    "If the topic's consumers can read the new schema, set the compatibility of the subject to NONE; otherwise undo the change to the table. The table then catches up by itself.",
 });
 
 export const repeatedRows = problemKind({
@@ -47,7 +47,8 @@ export const repeatedRows = problemKind({
   subject: 'table',
   meaning:
     'Rows may have been sent twice, and a copy cannot recognize the duplicates by their keys.',
-  advice: 'Check the copies with odradek connect verify, and delete the older rows there.',
+  advice:
+    'Check the copies with odradek connect verify, and delete the older duplicates from each copy.',
 });
 
 export const staleColumn = problemKind({
@@ -56,13 +57,15 @@ export const staleColumn = problemKind({
   subject: 'column',
   meaning:
     'A column has become a generated column, and change events do not contain generated columns.',
-  advice: 'Drop the column in the copies, or generate it there too.',
+  advice:
+    'In each downstream copy of the table, drop the column or make it a generated column too.',
 });
 
 export const logGap = problemKind({
   code: 'capture.log-gap',
   severity: 'data-lost',
-  meaning: 'The server no longer had the log at the stored offset, so a new snapshot was taken.',
+  meaning:
+    'The database server no longer had its transaction log at the stored offset, so a new snapshot was taken.',
   advice:
     'Check the copies with odradek connect verify, or empty them and run odradek connect snapshot for their tables. Then acknowledge this problem.',
 });
@@ -71,7 +74,8 @@ export const usedTopic = problemKind({
   code: 'capture.used-topic',
   severity: 'data-in-doubt',
   subject: 'topic',
-  meaning: 'A connector without offsets writes to a topic that had records already.',
+  meaning:
+    'A connector that started without stored offsets is writing to a topic that already had records.',
   advice: 'Check the copies with odradek connect verify.',
 });
 
@@ -80,24 +84,27 @@ export const outboxGap = problemKind({
   severity: 'data-in-doubt',
   subject: 'table',
   meaning: 'An outbox table was not captured for a time, or was replaced.',
-  advice: 'Check which events the readers have got, and insert the others again.',
+  advice:
+    'Check which events the consumers have received, and insert the missing events into the outbox table again.',
 });
 
 export const valueChanged = problemKind({
   code: 'capture.value-changed',
   severity: 'data-lost',
   subject: 'column',
-  meaning: 'A value has a part that its event cannot hold, such as the bounds of an array.',
-  advice: 'If readers depend on that, change these values in the table.',
+  meaning:
+    "A change event cannot represent part of a column's value, such as the bounds of an array.",
+  advice: 'If consumers depend on the lost part, change these values in the table.',
 });
 
 export const sharedKey = problemKind({
   code: 'capture.shared-key',
   severity: 'data-in-doubt',
   subject: 'table',
-  meaning: 'A key column loses a part of its value in events, so two rows may get the same key.',
+  meaning:
+    "Change events carry only part of a key column's value, so two rows may get the same key.",
   advice:
-    'Choose another key with message.key.columns, or a time.precision.mode, interval.handling.mode or decimal.handling.mode that keeps it.',
+    'Choose another key with message.key.columns, or set time.precision.mode, interval.handling.mode or decimal.handling.mode to a mode that keeps the whole value.',
 });
 
 export const placeholderSent = problemKind({
@@ -106,14 +113,15 @@ export const placeholderSent = problemKind({
   subject: 'table',
   meaning:
     'PostgreSQL change events contain a placeholder instead of long values that an update did not change.',
-  advice: `Set ${FULL_IDENTITY} on the table and on each of its partitions, and run odradek connect snapshot for it. If all readers know the placeholder, as the JDBC sinks do, set unavailable.value.warning=false.`,
+  advice: `Set ${FULL_IDENTITY} on the table and on each of its partitions, and run odradek connect snapshot for the table. If all consumers recognize the placeholder, as the JDBC sinks do, set unavailable.value.warning=false.`,
 });
 
 export const placeholderWritten = problemKind({
   code: 'capture.placeholder-written',
   severity: 'data-in-doubt',
   subject: 'topic',
-  meaning: 'A sink has written the placeholder for a long value as if it were data.',
+  meaning:
+    'A sink has stored the placeholder that a change event has for an unchanged large value, as if the placeholder were the real value.',
   advice: `Set ${FULL_IDENTITY} on the source's table, and take a snapshot of it.`,
 });
 
@@ -122,15 +130,18 @@ export const truncateDropped = problemKind({
   severity: 'data-in-doubt',
   subject: 'topic',
   meaning: 'The transform ExtractNewRecordState has dropped a truncate event.',
-  advice: 'Remove those rows, or empty the copy and take a snapshot.',
+  advice:
+    'Remove the truncated rows from the downstream copy, or empty the copy and take a snapshot.',
 });
 
 export const notCaptured = problemKind({
   code: 'capture.not-captured',
   severity: 'stalled',
   subject: 'table or list entry',
-  meaning: 'The settings ask for a table whose changes the connector does not get.',
-  advice: 'If that is intended, leave it out of the lists.',
+  meaning:
+    "The connector's settings select a table, but the connector does not receive that table's changes.",
+  advice:
+    "If you do not want to capture the table, change the connector's table lists so that they leave it out.",
 });
 
 export const ineffectiveList = problemKind({
@@ -138,7 +149,7 @@ export const ineffectiveList = problemKind({
   severity: 'data-in-doubt',
   subject: 'setting and entry',
   meaning:
-    'A mask or a list in the settings hides nothing, so the connector publishes more data than the settings suggest.',
+    "A mask, include list or exclude list in the connector's settings hides nothing, so the connector publishes more data than the settings suggest.",
   advice: 'Correct the setting, or remove it.',
 });
 
@@ -147,7 +158,8 @@ export const sharedTopic = problemKind({
   severity: 'data-in-doubt',
   subject: 'topic',
   meaning: 'The names of several tables map to the same topic name.',
-  advice: 'Capture them with connectors that have different values of topic.prefix.',
+  advice:
+    'Capture these tables with separate connectors that have different values of topic.prefix.',
 });
 
 export const snapshotWaits = problemKind({
@@ -155,20 +167,21 @@ export const snapshotWaits = problemKind({
   severity: 'stalled',
   subject: 'table',
   meaning: 'The snapshot of a table is paused, is blocked, or has failed and is retried.',
-  advice: 'It goes on by itself once the cause is gone.',
+  advice: 'The snapshot resumes automatically once the cause is gone.',
 });
 
 export const signalFailed = problemKind({
   code: 'capture.signal-failed',
   severity: 'remark',
-  meaning: 'The last signal, or request for a snapshot, was wrong and has no effect.',
-  advice: 'Correct it, and send it again.',
+  meaning:
+    'The last signal or snapshot request that was sent to the connector was invalid, and had no effect.',
+  advice: 'Correct the signal or request, and send it again.',
 });
 
 export const signalsUnread = problemKind({
   code: 'capture.signals-unread',
   severity: 'stalled',
-  meaning: 'The topic of signals cannot be read. Changes are still captured.',
+  meaning: 'The connector cannot read its signal topic. Changes are still captured.',
   advice: 'Check signal.kafka.bootstrap.servers and the settings that begin with signal.consumer.',
 });
 
@@ -176,5 +189,5 @@ export const heartbeatFailed = problemKind({
   code: 'capture.heartbeat-failed',
   severity: 'remark',
   meaning: 'The statement that runs before each heartbeat failed the last time that it ran.',
-  advice: "Correct the statement, or the user's rights.",
+  advice: "Correct the statement, or the permissions of the connector's database user.",
 });

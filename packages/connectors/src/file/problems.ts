@@ -7,14 +7,15 @@ export const linesMissing = problemKind({
   meaning:
     'A log was truncated, or a rotated file was deleted, compressed or moved, possibly before its last lines were read.',
   advice:
-    'With logrotate, use noolddir, delaycompress and names such as app.log.1. Move logs with cp -p.',
+    'If you use logrotate, set noolddir and delaycompress, and give rotated files names such as app.log.1. When you move log files, use cp -p.',
 });
 
 export const readAgain = problemKind({
   code: 'file.read-again',
   severity: 'data-in-doubt',
-  meaning: 'A file has a new path, and is read from its start, since offsets belong to paths.',
-  advice: 'Move files that were read only to paths that the setting file does not match.',
+  meaning: 'A file has a new path, and is read from its start, because offsets are stored by path.',
+  advice:
+    'When you move a file that has been read, choose a path that the connector\'s "file" setting does not match.',
 });
 
 export const partialLine = problemKind({
@@ -23,14 +24,15 @@ export const partialLine = problemKind({
   subject: 'file',
   meaning:
     'The topic has a record with only part of a line, because an upload paused in the middle of that line.',
-  advice: 'Let files be uploaded under another name and then renamed, or raise last.line.wait.ms.',
+  advice: 'Upload each file under a temporary name and then rename it, or raise last.line.wait.ms.',
 });
 
 export const headerMissing = problemKind({
   code: 'file.header-missing',
   severity: 'data-in-doubt',
-  meaning: 'A CSV file may have no header, so that its first row was taken for the column names.',
-  advice: 'Read files without a header with csv.columns.',
+  meaning:
+    'A CSV file appears to have no header, so its first data row may have been used as the column names.',
+  advice: 'If the files have no header, list their column names in csv.columns.',
 });
 
 export const restUnread = problemKind({
@@ -46,6 +48,6 @@ export const notRead = problemKind({
   code: 'file.not-read',
   severity: 'remark',
   meaning:
-    'No file matches, or something is left out: a subdirectory, a rotated or compressed file, or a name that is not UTF-8.',
-  advice: 'Check the setting file, which is a path on the machine of the worker.',
+    'No file matches the setting `file`, or the source skips a subdirectory, a rotated or compressed file, or a file whose name is not UTF-8.',
+  advice: 'Check the connector\'s "file" setting, which is a path on the worker\'s machine.',
 });

@@ -4,8 +4,9 @@ import { problemKind } from '@odradek/connect';
 export const pagesMissed = problemKind({
   code: 'http.pages-missed',
   severity: 'stalled',
-  meaning: 'The first page seems to be the last, although there may be more.',
-  advice: 'Compare the paging settings with an answer of the API.',
+  meaning:
+    "The source finds no page after the API's first page, although the API may have more pages.",
+  advice: 'Compare the paging settings with an actual response from the API.',
 });
 
 export const listChanged = problemKind({

@@ -9,7 +9,7 @@ export const tableFailed = problemKind({
   subject,
   meaning:
     'A table cannot be opened or written. The task continues with its other tables. If the cause is known, it is reported as a second problem with its own code.',
-  advice: 'The sink keeps trying, and goes on at the offsets in the table.',
+  advice: 'The sink keeps trying, and will resume from the offsets that are stored in the table.',
 });
 
 export const tableWaits = problemKind({
@@ -18,7 +18,7 @@ export const tableWaits = problemKind({
   subject,
   meaning: 'A topic does not exist, or has no record from which its table could get columns.',
   advice:
-    'The table begins with the first record. If there should be some, check the name of the topic.',
+    "The sink starts the table when the first record arrives. If the topic should already have records, check the topic's name.",
 });
 
 export const tableRewritten = problemKind({
@@ -26,7 +26,7 @@ export const tableRewritten = problemKind({
   severity: 'stalled',
   subject,
   meaning: 'A numeric column needs a different type, so the sink is rewriting the table.',
-  advice: 'New records follow when that is done.',
+  advice: 'The sink writes new records again when the rewrite has finished.',
 });
 
 export const lagUnknown = problemKind({
@@ -35,7 +35,8 @@ export const lagUnknown = problemKind({
   subject,
   meaning:
     "The sink cannot read the topic's offsets, or cannot commit its own offsets to its consumer group.",
-  advice: 'Check the brokers, and that the sink may read its group.',
+  advice:
+    'Check the brokers, and check that the sink has the Read permission on its consumer group.',
 });
 
 export const upkeepFailed = problemKind({
@@ -45,7 +46,7 @@ export const upkeepFailed = problemKind({
   meaning:
     'The sink cannot merge small files or delete old files. It still writes new records to the table.',
   advice:
-    'Check that the sink may list, read and delete in the store. It tries again within a minute.',
+    'Check that the sink has permission to list, read and delete files in the store. The sink tries again within a minute.',
 });
 
 export const erasing = problemKind({
@@ -53,7 +54,7 @@ export const erasing = problemKind({
   severity: 'remark',
   subject,
   meaning:
-    'Files with deleted rows or dropped columns are being written again. The table still gets its records.',
+    'The sink is rewriting files to erase deleted rows or dropped columns. It still writes new records to the table.',
   advice: 'Nothing needs to be done.',
 });
 
@@ -63,7 +64,8 @@ export const notErased = problemKind({
   subject,
   meaning:
     "Deleted rows should have been erased from the store by now, but a tag, a branch, a table property or the table's catalog keeps older snapshots. The sink still writes new records to the table.",
-  advice: 'Remove or change what the message names. The sink then erases the rows by itself.',
+  advice:
+    "Remove or change the obstacle that the problem's message names. The sink then erases the rows by itself.",
 });
 
 export const propertyNotFollowed = problemKind({
@@ -72,7 +74,8 @@ export const propertyNotFollowed = problemKind({
   subject,
   meaning:
     'A table property asks for a file optimization that the sink does not support, such as Bloom filters.',
-  advice: 'The rows are right. The files get that tuning when an engine compacts them.',
+  advice:
+    "The table's rows are still correct. The files get the optimization when another query engine compacts them.",
 });
 
 export const exclusionUnmatched = problemKind({
@@ -81,7 +84,7 @@ export const exclusionUnmatched = problemKind({
   subject,
   meaning: 'A name in iceberg.tables.excluded-columns has matched no field since the task began.',
   advice:
-    'If the name is misspelled, the table has that field: correct the name, and run odradek iceberg erase. Keep a former name for as long as a producer may still use it.',
+    "If the name is misspelled, the field that you meant to exclude is in the table, so correct the name and run odradek iceberg erase. Keep a field's former name in the list for as long as a producer may still use that name.",
 });
 
 export const tableStalled = problemKind({
@@ -89,7 +92,7 @@ export const tableStalled = problemKind({
   severity: 'stalled',
   subject,
   meaning:
-    'A table has got no records for more than two commit intervals, although its topic has new ones.',
+    "The sink has written no records to a table for more than two commit intervals, although the table's topic has new records.",
   advice: "Check the store, the catalog and the worker's log.",
 });
 
@@ -106,7 +109,7 @@ export const recordsMissed = problemKind({
   severity: 'data-lost',
   subject,
   meaning: 'Records were deleted from a topic, usually by retention, before its table got them.',
-  advice: 'The table goes on with the oldest record that is left.',
+  advice: 'The sink continues with the oldest record that is left in the topic.',
 });
 
 export const rowsInDoubt = problemKind({
@@ -115,7 +118,7 @@ export const rowsInDoubt = problemKind({
   subject,
   meaning: 'A table may lack rows of its topic, or contain rows that are not in the topic.',
   advice:
-    'Compare them with odradek iceberg verify, for a captured table with --source, whose odradek connect snapshot then repairs the rows. Or write the topic to a new table.',
+    'Compare the table with its topic by running odradek iceberg verify. For a captured database table, add --source, and then repair the rows by running odradek connect snapshot for the source connector. Alternatively, write the topic to a new table.',
 });
 
 export const tableReplaced = problemKind({
@@ -133,6 +136,7 @@ export const tableRewound = problemKind({
   severity: 'remark',
   subject,
   meaning:
-    'A failover has lost records that a table already contained. The sink has rewound the table to its last snapshot without those records, and resumes from there. This remark ends when the task restarts.',
-  advice: 'Nothing needs to be done. Earlier snapshots have the lost rows until they expire.',
+    'A site failover has lost records that the sink had already written to a table. The sink has rewound the table to its last snapshot without those records, and resumes from there. This remark ends when the task restarts.',
+  advice:
+    'Nothing needs to be done. The lost rows remain in earlier snapshots until those snapshots expire.',
 });

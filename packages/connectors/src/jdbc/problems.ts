@@ -10,7 +10,7 @@ export const tableSetAside = problemKind({
   meaning:
     'A record cannot be written to its table. That record and the later records of its partition wait in the topic, while the sink continues with the other partitions.',
   advice:
-    'Once the cause is removed, the table catches up by itself. Do so before the topic deletes the records, or leave the topic out. To skip single bad records, set errors.tolerance=all.',
+    "Once the cause is removed, the table catches up by itself. Remove the cause before retention deletes the waiting records, or remove the topic from the sink's topics. To skip single bad records, set errors.tolerance=all.",
 });
 
 export const tableWithoutKey = problemKind({
@@ -28,8 +28,8 @@ export const rowsAwaited = problemKind({
   severity: 'stalled',
   subject: 'table',
   meaning:
-    'Updates lack an unchanged long value, and the copy does not have the row that they update. These updates wait until the row is deleted, or until the whole row arrives.',
-  advice: 'If this lasts, run odradek connect snapshot for the source table.',
+    'Some update events omit a large value that did not change, and the target table does not have the row from which the sink could take that value. These updates wait until the row is deleted, or until the whole row arrives.',
+  advice: 'If the problem persists, run odradek connect snapshot for the source table.',
 });
 
 export const valuesChanged = problemKind({
@@ -38,7 +38,7 @@ export const valuesChanged = problemKind({
   subject: 'column',
   meaning: 'A column has accepted values that it does not store exactly.',
   advice:
-    'Unless you want that, give it a type that holds them, and take a snapshot of the source.',
+    'Unless the loss is acceptable, give the column a type that stores the values exactly, and take a snapshot of the source.',
 });
 
 export const olderRowsLackValues = problemKind({
@@ -55,7 +55,7 @@ export const columnNotFilled = problemKind({
   severity: 'remark',
   subject: 'table',
   meaning:
-    'Records no longer have a field whose column has a default value. Readers of the copy cannot distinguish that default from values that came from the source.',
+    "A field is no longer in the records, so its column is filled with the column's default value. Readers of the copy cannot distinguish that default from values that came from the source.",
   advice: 'Drop the column or its default.',
 });
 
@@ -65,15 +65,16 @@ export const rowsMissing = problemKind({
   subject: 'table',
   meaning:
     'A copy may lack rows, because it was dropped or replaced, because the sink started in the middle of the topic, or because a delete or truncate event has removed too many rows.',
-  advice: `${VERIFY}. If it differs, take a snapshot of the source, or reset the offsets of this connector.`,
+  advice: `${VERIFY}. If the copy differs from its source, take a snapshot of the source, or reset the offsets of this connector.`,
 });
 
 export const rowsLeftOver = problemKind({
   code: 'jdbc.rows-left-over',
   severity: 'data-in-doubt',
   subject: 'table',
-  meaning: 'A copy may have rows twice, or rows that its source no longer has.',
-  advice: `${VERIFY}, if it has a key. If it differs, empty it and take a snapshot of the source.`,
+  meaning:
+    'A target table may contain duplicate rows, or rows that its source table no longer has.',
+  advice: `${VERIFY}, if the table has a key. If the copy differs from its source, empty the copy and take a snapshot of the source.`,
 });
 
 export const rowsCollide = problemKind({
@@ -81,7 +82,8 @@ export const rowsCollide = problemKind({
   severity: 'data-in-doubt',
   subject: 'table',
   meaning: 'Different rows of the source have the same key in the copy, and replace each other.',
-  advice: 'Give them different keys or separate copies, and then take a snapshot of the source.',
+  advice:
+    'Give the colliding rows different keys or write them to separate tables, and then take a snapshot of the source.',
 });
 
 export const keysOutOfOrder = problemKind({
@@ -91,16 +93,17 @@ export const keysOutOfOrder = problemKind({
   meaning:
     'The key schema has changed in a topic with several partitions. The change moves keys to other partitions, and records in different partitions have no defined order.',
   advice:
-    'Set order.table and tasks.max=1, reset the offsets of this connector, and acknowledge this problem. Only the last is needed if the sink had written all records with the former schema before the first with the new one, and never reads them again.',
+    'Set order.table and tasks.max=1, reset the offsets of this connector, and acknowledge this problem. Acknowledging is enough if the sink finished writing all records with the old key schema before it wrote any with the new schema, and will never read the old records again.',
 });
 
 export const fieldSplit = problemKind({
   code: 'jdbc.field-split',
   severity: 'data-in-doubt',
   subject: 'column',
-  meaning: 'A table has a column for each name of a renamed field.',
+  meaning:
+    'A field was renamed, and the target table now has one column for the old name and another for the new name.',
   advice:
-    'Drop the column with the newer name, and reset the offsets of this connector. If the topic no longer has those records, copy the values into one column instead, and drop the other.',
+    'Drop the column with the newer name, and reset the offsets of this connector. If the topic no longer has the records to replay, copy the values into one of the two columns instead, and drop the other column.',
 });
 
 export const nestedFieldSplit = problemKind({
@@ -110,7 +113,7 @@ export const nestedFieldSplit = problemKind({
   meaning:
     'A field in a JSON column was renamed, and some rows use a different name for the field than the sink now writes. This problem ends when no such row remains.',
   advice:
-    'Reset the offsets of this connector. Empty the table first if the column is part of its key, or if the sink only inserts. If the topic no longer has those records, rename the member in the JSON of those rows instead.',
+    'Reset the offsets of this connector. Empty the table first if the column is part of its key, or if the sink only inserts. If the topic no longer has the records to replay, rename the field in the JSON of the affected rows instead.',
 });
 
 export const keyValueRenamed = problemKind({
@@ -120,7 +123,7 @@ export const keyValueRenamed = problemKind({
   meaning:
     'A value of a Protobuf enum in the key was renamed, and some rows have its former name. Records with the new name neither update nor delete those rows. This problem ends when no row has the former name.',
   advice:
-    'Once all producers use the new name, pause the connector. Delete each row with the former name that also exists with the new one, or whose key was deleted since, and give the others the new name.',
+    'Once all producers use the new name, pause the connector. Delete each row with the former enum name if the same row also exists with the new name, or if its key has been deleted since the rename. In the remaining rows, change the former name to the new name.',
 });
 
 export const versionsUnread = problemKind({
@@ -137,7 +140,7 @@ export const recordsSkipped = problemKind({
   severity: 'data-lost',
   subject: 'table',
   meaning:
-    'Updates have found no row, or errors.tolerance=all has skipped change events for a cause that concerns their whole table.',
+    'The sink has skipped updates that matched no row, or, with errors.tolerance=all, change events that failed because of an error that affects their whole table.',
   advice:
     'Remove the cause, and take a snapshot of the source or reset the offsets of this connector.',
 });
@@ -146,14 +149,15 @@ export const fieldNotFound = problemKind({
   code: 'jdbc.field-not-found',
   severity: 'remark',
   subject: 'entry',
-  meaning: 'An entry of a field list matches no field, or seems to misspell its topic.',
+  meaning:
+    'An entry in a setting such as `field.include.list` matches no field, or seems to contain a misspelled topic name.',
   advice: 'Correct or remove the entry.',
 });
 
 export const tlsParameterIgnored = problemKind({
   code: 'jdbc.tls-parameter-ignored',
   severity: 'remark',
-  meaning: 'A parameter of connection.url asks for security, and has no effect.',
+  meaning: 'A security parameter in connection.url has no effect.',
   advice: 'Correct connection.url.',
 });
 
@@ -187,5 +191,5 @@ export const sentAsNull = problemKind({
   severity: 'data-lost',
   subject: 'column',
   meaning: "The source has sent null for values that Connect's types cannot represent.",
-  advice: 'Cast the column to text in a query to keep them.',
+  advice: 'To keep these values, poll with a query that casts the column to text.',
 });

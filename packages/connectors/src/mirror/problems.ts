@@ -5,9 +5,9 @@ export const copyHasRecords = problemKind({
   severity: 'stalled',
   subject: 'topic',
   meaning:
-    'The topic is not mirrored, because its copy has records that this mirror has not written. They may be the same records.',
+    "The topic is not mirrored, because its copy has records that this mirror has not written. Those records may be the same as the source topic's records.",
   advice:
-    'Delete the topic in the target to replace it, which loses the records that only the target has; add it to topics.append to keep both, or add it to topics.exclude.',
+    "To replace the target's topic, delete it, which loses the records that only the target has. To keep its records and append the mirrored ones, add the topic to topics.append. To skip the topic, add it to topics.exclude.",
 });
 
 export const topicNotMirrored = problemKind({
@@ -16,22 +16,23 @@ export const topicNotMirrored = problemKind({
   subject: 'topic',
   meaning:
     'The topic cannot be read, or its copy cannot be created or written. The other topics are mirrored.',
-  advice: 'Remove the cause, and the topic catches up by itself; or add it to topics.exclude.',
+  advice:
+    'Once you remove the cause, the topic catches up by itself. To skip the topic instead, add it to topics.exclude.',
 });
 
 export const looksLikeCopy = problemKind({
   code: 'mirror.looks-like-copy',
   severity: 'stalled',
   meaning:
-    'Topics are left out because their names mark them as copies from the target, which has no such topics.',
-  advice: 'Give the target another alias, or add them to topics.exclude.',
+    'Some topics are not mirrored because their names look like copies of topics in the target cluster, although the target has no such topics.',
+  advice: 'Give the target another alias, or add these topics to topics.exclude.',
 });
 
 export const noTopics = problemKind({
   code: 'mirror.no-topics',
   severity: 'stalled',
   meaning: 'The setting `topics` matches no topic of either cluster.',
-  advice: 'Check topics and topics.exclude. A pattern must match the whole name.',
+  advice: 'Check the settings topics and topics.exclude. A pattern must match the whole name.',
 });
 
 export const settingsNotCopied = problemKind({
@@ -40,7 +41,7 @@ export const settingsNotCopied = problemKind({
   subject: 'topic',
   meaning: 'The settings of a topic, or the ACLs, cannot be copied. Records are still mirrored.',
   advice:
-    'Remove the cause, or use config.properties.exclude, sync.topic.configs.enabled or sync.topic.acls.enabled.',
+    'Remove the cause, or stop copying these settings or ACLs with config.properties.exclude, sync.topic.configs.enabled or sync.topic.acls.enabled.',
 });
 
 export const sourceUnreadable = problemKind({
@@ -65,7 +66,7 @@ export const recordsSkipped = problemKind({
   meaning:
     'The target does not accept some records, because of their size, their timestamp or a missing key. Later records are still mirrored.',
   advice:
-    'The source still has them. To get them, change the setting that refuses them, and delete the copy, which is then filled again. Then acknowledge this problem.',
+    "The source cluster still has the skipped records. To mirror them, change the setting that refuses them and delete the target's topic, which the mirror then fills again. Then acknowledge this problem.",
 });
 
 export const schemasCollide = problemKind({
@@ -74,20 +75,23 @@ export const schemasCollide = problemKind({
   meaning:
     'The registries of the two clusters use one id for different schemas, so `_schemas` is not mirrored any further.',
   advice:
-    "Copied records may name the wrong schema in the target's registry. Mirror into an empty registry; or read them with the source's registry, add _schemas to topics.exclude, and acknowledge this problem.",
+    "Copied records may name the wrong schema in the target's registry. Mirror into a cluster whose registry is empty. Alternatively, read the copied records with the source's registry, add _schemas to topics.exclude, and acknowledge this problem.",
 });
 
 export const groupNotMoved = problemKind({
   code: 'mirror.group-not-moved',
   severity: 'stalled',
   subject: 'group',
-  meaning: 'The offsets of a group in the target do not follow those in the source.',
-  advice: 'Before the group moves, remove the cause or reset its offsets in the target.',
+  meaning:
+    "A consumer group's offsets in the target cluster are not being kept in step with its offsets in the source cluster.",
+  advice:
+    "Before you move the group to the target cluster, remove the cause or reset the group's offsets there.",
 });
 
 export const noOffsetSyncs = problemKind({
   code: 'mirror.no-offset-syncs',
   severity: 'stalled',
   meaning: 'The offsets of groups cannot be translated, because no offset syncs have arrived.',
-  advice: 'Run the source connector with the same aliases and offset-syncs.topic.location.',
+  advice:
+    "Run the mirror's source connector with the same cluster aliases and offset-syncs.topic.location as this connector.",
 });

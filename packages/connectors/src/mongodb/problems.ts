@@ -5,8 +5,8 @@ export const timeSeries = problemKind({
   code: 'mongodb.time-series',
   severity: 'remark',
   subject: 'collection',
-  meaning: 'A time series has no change stream.',
-  advice: 'Copy it in another way.',
+  meaning: 'A time series collection has no change stream, so the source cannot capture it.',
+  advice: 'Copy the collection in another way.',
 });
 
 export const collectionChanged = problemKind({
@@ -16,5 +16,5 @@ export const collectionChanged = problemKind({
   meaning:
     'A collection was dropped, renamed or replaced, or the setting `collection` has changed.',
   advice:
-    "For a new copy, empty the target, and delete the connector's offsets with startup.mode=copy_existing.",
+    "To copy the collection again, empty the target, set startup.mode=copy_existing, and delete the connector's offsets.",
 });

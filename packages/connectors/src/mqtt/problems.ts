@@ -5,12 +5,12 @@ export const sessionLost = problemKind({
   code: 'mqtt.session-lost',
   severity: 'data-lost',
   meaning: 'The MQTT broker has dropped the session while the task was down.',
-  advice: 'Let the MQTT broker keep sessions on its disk, and for longer.',
+  advice: 'Configure the MQTT broker to store sessions on disk, and to keep them for longer.',
 });
 
 export const oldSubscription = problemKind({
   code: 'mqtt.old-subscription',
   severity: 'remark',
-  meaning: 'The session still has a subscription that is not in `mqtt.topics`.',
-  advice: 'If this shows after each restart, change mqtt.client.id.',
+  meaning: "The connector's MQTT session still has a subscription that is not in `mqtt.topics`.",
+  advice: 'If this problem appears after each restart, change mqtt.client.id.',
 });

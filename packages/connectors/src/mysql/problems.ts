@@ -5,7 +5,7 @@ export const notLogged = problemKind({
   code: 'mysql.not-logged',
   severity: 'data-in-doubt',
   meaning:
-    "The server's binary log lacks the changes of a captured table, or has them in a wrong form.",
+    "The server's binary log lacks the changes of a captured table, or has them in a form that the connector cannot use.",
   advice:
     'Remove the cause that the message names. Then run odradek connect snapshot for the tables that have changed meanwhile.',
 });
@@ -24,31 +24,34 @@ export const cascade = problemKind({
   code: 'mysql.cascade',
   severity: 'data-in-doubt',
   subject: 'table',
-  meaning: 'A foreign key may have deleted or changed rows, which the server does not log.',
+  meaning:
+    'A cascading foreign key may have deleted or changed rows, and the server does not log such changes.',
   advice:
-    'Correct the rows that odradek connect verify names. To prevent it, let the application change the referring rows itself.',
+    'Correct the rows that odradek connect verify names. To prevent this problem, make the application change the referring rows itself instead of relying on the cascade.',
 });
 
 export const foreignKeysUnread = problemKind({
   code: 'mysql.foreign-keys-unread',
   severity: 'remark',
   meaning:
-    'The user may not read the foreign keys of a table, so their cascades would go unnoticed.',
-  advice: 'Grant SELECT on the whole table, or changes that they cause are missed without notice.',
+    "The connector's database user has no permission to read a table's foreign keys, so the connector cannot detect their cascades.",
+  advice:
+    'Grant SELECT on the whole table. Otherwise the connector misses changes from cascading foreign keys without a warning.',
 });
 
 export const notGranted = problemKind({
   code: 'mysql.not-granted',
   severity: 'data-in-doubt',
   subject: 'table',
-  meaning: 'The user may not read a captured table, or some of its columns.',
-  advice: 'Grant SELECT on it and restart the task, which then reads it again.',
+  meaning:
+    "The connector's database user has no permission to read a captured table, or some of its columns.",
+  advice: 'Grant SELECT on the table and restart the task, which then reads the table again.',
 });
 
 export const snapshotOverlap = problemKind({
   code: 'mysql.snapshot-overlap',
   severity: 'remark',
   subject: 'table',
-  meaning: 'A table without transactions may have changed while the snapshot was reading it.',
-  advice: 'An upsert by key makes that harmless.',
+  meaning: 'A non-transactional table may have changed while the snapshot was reading it.',
+  advice: 'Such changes are harmless if the sink upserts rows by key.',
 });

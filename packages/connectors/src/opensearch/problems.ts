@@ -7,5 +7,5 @@ export const newerVersions = problemKind({
   subject: 'partition',
   meaning: 'Documents have versions above the offsets of the records that should replace them.',
   advice:
-    'Unless the task is catching up after a restart, the topic was recreated or keys have changed partitions: rebuild the index.',
+    'Higher versions are expected while the task catches up after a restart. At any other time they mean that the topic was recreated or that keys have moved to other partitions, and you should rebuild the index.',
 });

@@ -16,6 +16,6 @@ export const updateLeftOut = problemKind({
   severity: 'data-lost',
   subject: 'table',
   meaning:
-    'An update has no event, because one of its long values is neither in the log nor in the table. Copies of the table are still correct.',
+    "The connector wrote no event for an update, because one of the row's large values is neither in the log nor in the table. Copies of the table are still correct.",
   advice: `To get every update, set ${FULL_IDENTITY}.`,
 });

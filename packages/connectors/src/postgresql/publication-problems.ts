@@ -2,21 +2,22 @@
 import { problemKind } from '@odradek/connect';
 import { FULL_IDENTITY } from '../sql/replica-identity.ts';
 
-const GIVE_IDENTITY = `Give it a primary key, or set ${FULL_IDENTITY}.`;
+const GIVE_IDENTITY = `Give the table a primary key, or set ${FULL_IDENTITY}.`;
 
 export const insertsOnly = problemKind({
   code: 'postgresql.inserts-only',
   severity: 'remark',
   subject: 'table',
   meaning: 'Only the inserts of a table are captured, since it has no usable replica identity.',
-  advice: `That suffices while it gets no updates or deletes. ${GIVE_IDENTITY}`,
+  advice: `Capturing only inserts is enough while the table gets no updates or deletes. ${GIVE_IDENTITY}`,
 });
 
 export const updatesMissed = problemKind({
   code: 'postgresql.updates-missed',
   severity: 'data-in-doubt',
   subject: 'table',
-  meaning: 'A table of which only the inserts are captured has had updates or deletes.',
+  meaning:
+    "Rows of a table were updated or deleted, but the connector captures only that table's inserts.",
   advice: GIVE_IDENTITY,
 });
 
@@ -34,7 +35,7 @@ export const writesRefused = problemKind({
   severity: 'remark',
   subject: 'table',
   meaning:
-    'An existing publication has a table without a usable replica identity, so PostgreSQL refuses its updates and deletes.',
+    'An existing publication has a table without a usable replica identity, so PostgreSQL refuses updates and deletes on that table.',
   advice: GIVE_IDENTITY,
 });
 
@@ -53,31 +54,33 @@ export const tableLocked = problemKind({
   meaning:
     'A table cannot be added to the publication while another session has a lock on it, as a migration does.',
   advice:
-    'The table is captured about half a minute after the lock has ended. If that lasts, find the session in pg_locks.',
+    'The table is captured about half a minute after the lock has ended. If the lock persists, find the session that holds it in pg_locks.',
 });
 
 export const viaRootIgnored = problemKind({
   code: 'postgresql.partition-root-ignored',
   severity: 'stalled',
   meaning: '`publish.via.partition.root` has no effect on an existing publication.',
-  advice: 'Use another publication.name, or set publish_via_partition_root on this one.',
+  advice:
+    'Use another publication.name, or set publish_via_partition_root on the existing publication.',
 });
 
 export const operationsLeftOut = problemKind({
   code: 'postgresql.operations-left-out',
   severity: 'data-in-doubt',
   meaning:
-    'The publication omits a kind of change. Correcting the publication does not bring back the changes that were omitted.',
+    'The publication omits one kind of operation, such as updates or deletes. Correcting the publication does not bring back the changes that were omitted.',
   advice:
-    'Change its option publish, or skipped.operations. Then check copies with odradek connect verify.',
+    "Change the publication's option publish, or the connector's setting skipped.operations. Then check copies with odradek connect verify.",
 });
 
 export const unloggedPartition = problemKind({
   code: 'postgresql.unlogged-partition',
   severity: 'stalled',
   subject: 'partition',
-  meaning: 'The log has no changes of an unlogged partition.',
-  advice: 'A snapshot follows when it is logged.',
+  meaning:
+    "Changes to an unlogged partition are not in PostgreSQL's write-ahead log, so they are not captured.",
+  advice: 'The connector takes a snapshot once you make the partition logged.',
 });
 
 export const replicationSilent = problemKind({

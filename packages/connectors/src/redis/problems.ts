@@ -4,14 +4,15 @@ import { problemKind } from '@odradek/connect';
 export const streamBehind = problemKind({
   code: 'redis.stream-behind',
   severity: 'stalled',
-  meaning: 'The stream ends before the stored offset.',
-  advice: "If it was recreated, reset the connector's offsets.",
+  meaning: "The last entry of the Redis stream is earlier than the connector's stored offset.",
+  advice: "If the stream was recreated, reset the connector's offsets.",
 });
 
 export const streamReplaced = problemKind({
   code: 'redis.stream-replaced',
   severity: 'data-in-doubt',
-  meaning: 'The entry at the stored offset is not the one that was read.',
+  meaning:
+    'The stream entry at the stored offset differs from the entry that the source read at that offset earlier.',
   advice:
-    "If this is another stream, its entries up to there are skipped: delete the connector's offsets.",
+    "If the stream was replaced, the source skips the new stream's entries up to the stored offset. To read those entries, delete the connector's offsets.",
 });

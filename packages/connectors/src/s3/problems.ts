@@ -12,15 +12,17 @@ export const lateObjects = problemKind({
 export const overlap = problemKind({
   code: 's3.overlap',
   severity: 'data-in-doubt',
-  meaning: 'An object starts within the range of the objects that an earlier run wrote.',
-  advice: 'Check the objects around it for records that are there twice.',
+  meaning:
+    "A new object's first offset lies within the offset range of objects that an earlier run of the sink wrote.",
+  advice: 'Check the neighboring objects for duplicate records.',
 });
 
 export const replacedUnread = problemKind({
   code: 's3.replaced-unread',
   severity: 'data-in-doubt',
   meaning: 'The sink has replaced an object that it has no permission to read.',
-  advice: 'Allow s3:GetObject and s3:ListBucket, so that the sink can check that.',
+  advice:
+    'Allow s3:GetObject and s3:ListBucket, so that the sink can check an object before replacing it.',
 });
 
 export const timesCut = problemKind({
@@ -30,12 +32,12 @@ export const timesCut = problemKind({
   meaning:
     'Protobuf times are more precise than the objects can store. Parquet stores timestamps with microsecond precision, unless parquet.time.format is INTEGER. All other times are stored with millisecond precision.',
   advice:
-    'If those digits do not matter, acknowledge this problem. Otherwise declare the fields as VARCHAR with CREATE TABLE, copy the topic with CREATE STREAM, and store that stream.',
+    'If the lost precision does not matter, acknowledge this problem. Otherwise declare the fields as VARCHAR with CREATE TABLE, copy the topic with CREATE STREAM, and store that stream.',
 });
 
 export const unconditional = problemKind({
   code: 's3.no-conditional-writes',
   severity: 'remark',
   meaning: 'The store refuses or ignores conditional writes.',
-  advice: 'Use a store that has them, if you can.',
+  advice: 'If you can, use an object store that supports conditional writes.',
 });

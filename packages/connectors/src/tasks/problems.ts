@@ -4,20 +4,21 @@ import { problemKind } from '@odradek/connect';
 export const notAnswering = problemKind({
   code: 'system.not-answering',
   severity: 'stalled',
-  meaning: 'The other system has not answered for 30 seconds.',
+  meaning: 'The external system that the connector uses has not responded for 30 seconds.',
   advice: 'Check that system, and the network to it.',
 });
 
 export const requestRepeated = problemKind({
   code: 'system.request-repeated',
   severity: 'stalled',
-  meaning: 'A request to the other system has failed for a reason that may be temporary.',
-  advice: 'It will be sent again.',
+  meaning:
+    "A request to the connector's external system has failed for a reason that may be temporary.",
+  advice: 'The request will be sent again.',
 });
 
 export const nothingToRead = problemKind({
   code: 'source.nothing-to-read',
   severity: 'stalled',
   meaning: "The data that the source's settings select does not exist.",
-  advice: 'Check those settings, and the rights of its user.',
+  advice: "Check the settings that select the data, and the permissions of the connector's user.",
 });

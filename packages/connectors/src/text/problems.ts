@@ -4,6 +4,8 @@ import { problemKind } from '@odradek/connect';
 export const encodingGuessed = problemKind({
   code: 'source.encoding-guessed',
   severity: 'data-in-doubt',
-  meaning: 'A text was neither UTF-8 nor UTF-16, and named no charset.',
-  advice: 'If that is wrong, its record is garbled: let the sender use UTF-8.',
+  meaning:
+    'The source received text that was neither UTF-8 nor UTF-16 and declared no charset, so it decoded the text as Windows-1252.',
+  advice:
+    'If the text was not Windows-1252, its record is garbled. Configure the sender to use UTF-8.',
 });

@@ -8,29 +8,31 @@ export const tableProblems = problemCatalog({
     ...stalled,
     meaning: 'Another engine has rolled the table back.',
     advice:
-      'The sink goes on at the offsets of that snapshot. If it has none, the message says what to do.',
+      "The sink resumes from the offsets in the snapshot that the table was rolled back to. If that snapshot has no offsets, the problem's message says what to do.",
   },
   'iceberg.fenced': {
     ...stalled,
-    meaning: 'Another task has taken the table.',
+    meaning: 'Another sink task has taken over writing to the table.',
     advice:
-      'This is normal after a rebalance. If it repeats, two connectors write the same table: stop one.',
+      'This problem is normal after a rebalance. If the problem recurs, two connectors are writing to the same table, and you should stop one of them.',
   },
   'iceberg.commit-conflict': {
     ...stalled,
     meaning: 'Other writers keep changing the table during commits.',
-    advice: 'The sink tries again. If it lasts, let other engines maintain the table less often.',
+    advice:
+      'The sink tries again. If the conflicts continue, run the table maintenance of other query engines less often.',
   },
   'iceberg.commit-unconfirmed': {
     ...stalled,
     meaning: 'A commit has succeeded, although the catalog did not confirm it.',
     advice:
-      'The sink goes on after that commit, and writes no record twice. If it repeats, check the catalog.',
+      'The sink resumes after that commit, and writes no record twice. If the problem recurs, check the catalog.',
   },
   'iceberg.table-gone': {
     ...stalled,
     meaning: 'The table was dropped or replaced while the sink used it.',
-    advice: 'The sink opens the table of that name again, or creates it if it may.',
+    advice:
+      'The sink opens the table that now has that name, or creates the table if it is allowed to.',
   },
   'iceberg.catalog-unavailable': {
     ...stalled,
@@ -41,7 +43,7 @@ export const tableProblems = problemCatalog({
     ...stalled,
     meaning: "The REST catalog refuses the sink's login, or denies the sink a permission.",
     advice:
-      'Check iceberg.catalog.credential or iceberg.catalog.token, and what the catalog allows that user.',
+      'Check iceberg.catalog.credential or iceberg.catalog.token, and the permissions that the catalog grants to that login.',
   },
   'iceberg.catalog-refused': {
     ...stalled,
@@ -56,13 +58,14 @@ export const tableProblems = problemCatalog({
   'iceberg.file-unreadable': {
     ...stalled,
     meaning: 'A file that the table refers to is missing or damaged.',
-    advice: 'Restore the file, or roll the table back to a snapshot without it.',
+    advice: 'Restore the file, or roll the table back to a snapshot that does not use the file.',
   },
   'iceberg.topic-changed': {
     ...stalled,
-    meaning: "The topic was recreated or has lost records, so the table's offsets do not apply.",
+    meaning:
+      'The topic was recreated or has lost records, so the offsets that are stored in the table are no longer valid.',
     advice:
-      'If the sink does not go on by itself, write to a new table, or set iceberg.offset.reset.',
+      'If the sink does not resume automatically, write to a new table, or set iceberg.offset.reset.',
   },
   'iceberg.topic-unavailable': {
     ...stalled,
@@ -72,13 +75,14 @@ export const tableProblems = problemCatalog({
   'iceberg.registry-failed': {
     ...stalled,
     meaning: "The schema registry does not return one of the topic's schemas.",
-    advice: 'Check the registry, and the login for it. The sink keeps trying.',
+    advice:
+      "Check the schema registry, and the sink's credentials for the registry. The sink keeps trying.",
   },
   'iceberg.needs-change': {
     ...stalled,
     meaning:
       "The table cannot be written until you change the table, its topic or the sink's settings.",
-    advice: 'The sink goes on by itself after that change.',
+    advice: 'The sink resumes automatically once you have made the change.',
   },
 });
 

@@ -3,10 +3,10 @@ import type { CopyProblemCode } from '@odradek/wire/links';
 import { type ProblemCatalog, problemCatalog } from '@odradek/world/problems';
 
 const KEEP_OR_COPY =
-  "To keep the copy and write to it, run odradek links fail-over LINK --topics TOPIC. To copy the source's topic instead, run odradek links fail-back LINK --topics TOPIC after that, or delete the one here.";
+  "To keep the copy and write to it, run odradek links fail-over LINK --topics TOPIC. To copy the source's topic instead, run odradek links fail-back LINK --topics TOPIC after the fail-over command, or delete the topic in this cluster.";
 const RECOVER =
-  'odradek links recover LINK shows the records that differ, and sets them aside with --discard.';
-const AT_RISK = 'A failover now would lose what came since.';
+  'Run odradek links recover LINK to see the records that differ, and add --discard to set those records aside.';
+const AT_RISK = 'A failover now would lose the records that have not been copied yet.';
 
 export const linkProblems = problemCatalog({
   'link.source-topic-deleted': {
@@ -16,7 +16,8 @@ export const linkProblems = problemCatalog({
   },
   'link.source-topic-recreated': {
     severity: 'stalled',
-    meaning: 'A linked topic was recreated at the source, or the source is another cluster.',
+    meaning:
+      "A linked topic was recreated at the source, or the link's source is now a different cluster.",
     advice: KEEP_OR_COPY,
   },
   'link.source-lost-records': {
@@ -42,14 +43,14 @@ export const linkProblems = problemCatalog({
   'link.first-records-deleted': {
     severity: 'data-in-doubt',
     meaning:
-      'A site that was replaced has deleted records that the active site still has, so the replaced site must copy the affected partition again.',
+      'The former active site has deleted records that the current active site still has, so the former active site must copy the affected partition again.',
     advice: 'Run odradek site rejoin against this site.',
   },
   'link.settings-unusable': {
     severity: 'stalled',
     meaning:
       "A broker cannot use the link's settings, for example because it lacks a file that they name.",
-    advice: 'Correct that on the broker, or change the settings with odradek links alter LINK.',
+    advice: 'Fix the cause on the broker, or change the settings with odradek links alter LINK.',
   },
   'link.access-denied': {
     severity: 'stalled',
@@ -69,42 +70,43 @@ export const linkProblems = problemCatalog({
   },
   'link.cannot-append': {
     severity: 'stalled',
-    meaning: 'This cluster does not accept the records of the source.',
+    meaning: 'This cluster cannot append the records that the link copies from the source cluster.',
     advice: `${AT_RISK} Check the in-sync replicas and the disks of this cluster.`,
   },
   'link.leader-silent': {
     severity: 'stalled',
     meaning:
-      'The leader of a linked partition in this cluster has not reported, so its lag is unknown.',
+      "The leader of a linked partition in this cluster has not reported its progress, so the partition's lag is unknown.",
     advice: 'Check the brokers of this cluster with odradek doctor.',
   },
   'link.paused': {
     severity: 'stalled',
     meaning: 'A paused topic is more than a minute behind its source.',
-    advice: `${AT_RISK} odradek links resume LINK lets it go on.`,
+    advice: `${AT_RISK} To resume copying, run odradek links resume LINK.`,
   },
   'link.behind': {
     severity: 'stalled',
-    meaning: 'A copy is more than a minute behind its source, although nothing fails.',
-    advice: `${AT_RISK} Check the source, the network and the throttle; a new link needs time for its first copy.`,
+    meaning:
+      'A linked topic is more than a minute behind its source, although the link reports no errors.',
+    advice: `${AT_RISK} Check the source cluster, the network and the link's throttle. A new link needs time to copy the existing records.`,
   },
   'link.records-missed': {
     severity: 'data-lost',
     meaning: 'The source has deleted records before they were copied.',
     advice:
-      "Raise the retention at the source, or the link's throttle. odradek links recover LINK clears this.",
+      "Raise the retention at the source, or raise the link's throttle. To clear this problem, run odradek links recover LINK.",
     details: ['missed'],
   },
   'link.records-left-behind': {
     severity: 'data-in-doubt',
     meaning: 'The source of a promoted topic has records that were not copied.',
     advice:
-      'Move the producers that still write there. odradek links describe --partitions shows from where to read those records at the source.',
+      'Move the producers that still write to the source cluster. Run odradek links describe --partitions to see where the uncopied records begin at the source.',
   },
   'link.sync-incomplete': {
     severity: 'stalled',
     meaning: 'The link cannot copy some topics, settings, group offsets, ACLs or schemas.',
-    advice: 'The link tries again. odradek links alter LINK changes its settings.',
+    advice: "The link tries again. To change the link's settings, run odradek links alter LINK.",
   },
   'link.topic-is-original': {
     severity: 'stalled',
@@ -116,18 +118,19 @@ export const linkProblems = problemCatalog({
     severity: 'stalled',
     meaning:
       'A topic is not copied, because this cluster has a topic with the same name and more partitions.',
-    advice: 'Add them to topics.exclude, or delete them here.',
+    advice: 'Add the affected topics to topics.exclude, or delete them in this cluster.',
   },
   'link.topic-exists': {
     severity: 'stalled',
     meaning: 'A topic is not copied, because this cluster has its own topic with the same name.',
     advice:
-      'Add them to topics.exclude, or delete them here. If they began as the same topic, run odradek links fail-back LINK --topics TOPIC.',
+      "Add the affected topics to topics.exclude, or delete them in this cluster. If the local topic and the source's topic began as the same topic, run odradek links fail-back LINK --topics TOPIC.",
   },
   'link.unclassified': {
     severity: 'stalled',
     meaning:
-      'A broker of another release reports a problem without a code that this release knows.',
-    advice: 'The message names the cause, and docs/operate/links.md says what to do about each.',
+      'A broker that runs another release reports a problem whose code is missing or is unknown to this release.',
+    advice:
+      'The message names the cause, and docs/operate/links.md says what to do about each cause.',
   },
 }) satisfies ProblemCatalog<CopyProblemCode>;

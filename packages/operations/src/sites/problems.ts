@@ -5,14 +5,14 @@ export const siteProblems = problemCatalog({
   'site.no-point': {
     severity: 'data-in-doubt',
     meaning:
-      'The standby has no recovery point, so a failover would open each partition as far as it was copied.',
-    advice: 'Wait until the first copy is complete.',
+      'The standby has no recovery point, so after a failover each partition would end wherever its copying had stopped.',
+    advice: 'Wait until the standby has finished its initial copy of the data.',
   },
   'site.behind': {
     severity: 'data-in-doubt',
     meaning:
       'The recovery point is more than a minute old, and a failover would lose everything that was written since then.',
-    advice: 'Check the network between the sites, and run odradek doctor at both.',
+    advice: 'Check the network between the sites, and run odradek doctor at both sites.',
   },
   'site.cannot-follow': {
     severity: 'stalled',
@@ -25,12 +25,12 @@ export const siteProblems = problemCatalog({
     meaning:
       'The standby has records that the active site lacks, or has deleted records that the active site has. The standby has stopped copying the affected partitions.',
     advice:
-      'Run odradek site rejoin, which sets aside what differs and copies the active site. To keep the records of the standby instead, fail over.',
+      "Run odradek site rejoin, which sets aside the records that differ and copies the active site's data. To keep the records of the standby instead, fail over.",
   },
   'site.services-held': {
     severity: 'stalled',
     meaning:
-      "The active site cannot reach the other site, which may have taken over. The active site's connectors, views and tables wait.",
+      "The active site cannot reach the other site, which may have taken over. The active site's connectors, views and tables are paused.",
     advice: 'If you know that the other site has not taken over, run odradek site go-on.',
   },
   'site.alone': {
@@ -38,7 +38,7 @@ export const siteProblems = problemCatalog({
     meaning:
       'The active site accepts writes without checking with the other site. If the other site takes over and cannot notify the active site, both sites accept writes.',
     advice:
-      'This ends when the other site is a standby with a recovery point. After a failover, run odradek site rejoin there.',
+      'This problem ends when the other site is a standby with a recovery point. After a failover, run odradek site rejoin against the former active site.',
   },
   'site.replaced': {
     severity: 'stalled',
@@ -47,31 +47,33 @@ export const siteProblems = problemCatalog({
   },
   'site.unfinished': {
     severity: 'stalled',
-    meaning: 'A switchover or a failover has begun, and clients or services wait for its end.',
+    meaning:
+      'A switchover or a failover has begun, and clients or services are waiting for it to finish.',
     advice:
-      'If its command was interrupted, repeat it. odradek site go-on undoes a switchover at the site that it has closed.',
+      'If the switchover or failover command was interrupted, run it again. To undo a switchover, run odradek site go-on against the site that the switchover has closed.',
   },
   'site.rights-differ': {
     severity: 'data-in-doubt',
     meaning:
-      'The standby would check logins or ACLs in another way, so users could gain or lose rights.',
+      'The standby checks logins or ACLs differently from the active site, so users could gain or lose permissions after a takeover.',
     advice: 'Give the nodes of both sites the same settings.',
   },
   'site.settings-differ': {
     severity: 'data-in-doubt',
     meaning:
-      'The nodes of the standby have other defaults, and would keep or accept other records.',
+      "The standby's nodes have different default settings from the active site's nodes, so the two sites would not retain or accept the same records.",
     advice: 'Give the nodes of both sites the same settings.',
   },
   'site.service-missing': {
     severity: 'stalled',
-    meaning: 'No node of the standby has a service that the active site uses.',
-    advice: 'Give its nodes that setting.',
+    meaning: 'The active site uses a service that is not enabled on any node of the standby.',
+    advice: "Add the setting that enables the service to the standby's nodes.",
   },
   'site.not-carried-over': {
     severity: 'remark',
-    meaning: 'The active site has something that the standby does not take over.',
-    advice: 'Create it at the other site after a takeover.',
+    meaning:
+      'The active site runs something that the standby would not run after a takeover, such as a cluster link.',
+    advice: 'After a takeover, create the items that the message names at the new active site.',
   },
 });
 

@@ -6,34 +6,36 @@ import type { ViewProblem } from './view-status.ts';
 export const viewProblems = problemCatalog({
   'view.field-missing': {
     severity: 'stalled',
-    meaning: 'A field that the view needs has gone from the schema of an input.',
+    meaning: 'A field that the view needs has been removed from the schema of an input topic.',
     advice:
-      'Change the query with CREATE OR REPLACE, or name the field in its option missing_fields to go on with null. RESUME alone stops at the same record.',
+      "Change the query with CREATE OR REPLACE, or list the field in the view's option missing_fields to read it as null. If you only run RESUME, the view stops at the same record again.",
     details: ['topic', 'field'],
   },
   'view.value-misfit': {
     severity: 'stalled',
     meaning: 'A value of an input no longer fits the type of its column.',
     advice:
-      "Run the view's statement with OR REPLACE, which takes the present types of the topic. RESUME alone stops at the same record.",
+      "Run the view's statement with OR REPLACE, so that the view uses the topic's current types. If you only run RESUME, the view stops at the same record again.",
     details: ['topic', 'partition', 'offset', 'column'],
   },
   'view.bad-record': {
     severity: 'stalled',
     meaning: 'A record of an input is malformed, or the query cannot be computed for it.',
-    advice: "Change the query with CREATE OR REPLACE, or give it the option bad_records = 'skip'.",
+    advice:
+      "Change the query with CREATE OR REPLACE, or give the view the option bad_records = 'skip'.",
     details: ['topic', 'partition', 'offset'],
   },
   'view.bad-row': {
     severity: 'stalled',
     meaning: 'A row that comes from several records cannot be computed, as when a sum overflows.',
-    advice: "Change the query with CREATE OR REPLACE, or give it the option bad_records = 'skip'.",
+    advice:
+      "Change the query with CREATE OR REPLACE, or give the view the option bad_records = 'skip'.",
   },
   'view.input-deleted': {
     severity: 'stalled',
-    meaning: 'An input was deleted, or deleted and created again.',
+    meaning: 'An input topic of the view was deleted, or deleted and created again.',
     advice:
-      'Make sure that the topic exists. Then CREATE OR REPLACE builds a materialized view again. A stream must be dropped, and created again.',
+      'Make sure that the topic exists. Then rebuild a materialized view with CREATE OR REPLACE. A stream must be dropped, and created again.',
     details: ['topic'],
   },
   'view.output-deleted': {
@@ -45,13 +47,14 @@ export const viewProblems = problemCatalog({
   'view.records-deleted': {
     severity: 'data-lost',
     meaning:
-      'Records of an input were deleted before the view had read them. The details are those of the first such partition.',
+      "Records of an input were deleted before the view had read them. The problem's details describe the first affected partition.",
     advice: 'Raise the retention of the input. RESUME goes on without those records.',
     details: ['topic', 'partition', 'fromOffset', 'toOffset'],
   },
   'view.offsets-lost': {
     severity: 'stalled',
-    meaning: "The offsets of the view's group are gone, so it would count records again.",
+    meaning:
+      "The offsets of the view's consumer group are lost, so the view would count records a second time if it continued.",
     advice:
       'CREATE OR REPLACE builds a materialized view again. A stream must be dropped, and created again.',
   },
@@ -60,19 +63,20 @@ export const viewProblems = problemCatalog({
     meaning:
       "A view with now() has reached a time that is over a minute ahead of its worker's clock. The view has discarded rows up to that time, so it cannot go back.",
     advice:
-      "Set the clocks of all workers right. If this one was behind, the view then goes on by itself. If one was ahead, run the view's statement with OR REPLACE, which builds it again.",
+      "Correct the clocks of all workers. If this worker's clock was behind, the view then resumes automatically. If a worker's clock was ahead, run the view's statement with OR REPLACE, which rebuilds the view.",
     details: ['reachedMs'],
   },
   'view.topic-denied': {
     severity: 'stalled',
-    meaning: 'The user of the SQL service may not use a topic of the view.',
-    advice: 'Give that user an ACL for the topic. The view then goes on by itself.',
+    meaning:
+      "The user that the SQL service connects as has no permission to use one of the view's topics.",
+    advice: 'Give that user an ACL for the topic. The view then resumes automatically.',
     details: ['topic'],
   },
   'view.owner-denied': {
     severity: 'stalled',
-    meaning: "The view's owner has lost a right that the view needs.",
-    advice: 'Give the right back, or replace the view as a user who has it.',
+    meaning: "The view's owner has lost a permission that the view needs.",
+    advice: 'Grant the permission again, or replace the view as a user who has that permission.',
   },
   'view.later-release': {
     severity: 'stalled',
@@ -90,41 +94,43 @@ export const viewProblems = problemCatalog({
     severity: 'stalled',
     meaning:
       'A worker has encountered an error that may be temporary, such as an outage of the schema registry.',
-    advice: 'The workers try again. If it lasts, correct the cause that the message names.',
+    advice:
+      'The workers try again. If the error persists, correct the cause that the message names.',
   },
   'view.worker-stalled': {
     severity: 'stalled',
-    meaning: 'A worker has the view, but cannot work on it.',
-    advice: 'The view goes on by itself when what it waits for is back.',
+    meaning: 'The view is assigned to a worker, but that worker cannot make progress.',
+    advice: 'The view resumes automatically when the cause that the message names is gone.',
   },
   'view.no-worker': {
     severity: 'stalled',
-    meaning: 'No worker has the view.',
-    advice: 'Check that an SQL service with sql.views.worker.enable and a schema registry is up.',
+    meaning: 'No worker is running the view.',
+    advice:
+      'Check that at least one running SQL service has sql.views.worker.enable turned on and has a schema registry.',
   },
   'view.state-unknown': {
     severity: 'stalled',
     meaning:
-      "The cluster has not described the view's group or its offsets. The view might not be running.",
+      "The SQL service could not get the state or the offsets of the view's group from the cluster. The view might not be running.",
     advice: 'Check the brokers with odradek doctor.',
   },
   'view.unclassified': {
     severity: 'stalled',
     meaning:
       'The stored error of the view has no code that this release knows, as when a worker of release 0.4.0 has reported it.',
-    advice: 'Go by the message.',
+    advice: 'See the error message for the cause.',
   },
   'view.reads-null': {
     severity: 'data-in-doubt',
     meaning:
-      'A view that release 0.4.0 has planned uses fields that the newest schemas lack, and gets null for them.',
-    advice: 'Change its query with CREATE OR REPLACE.',
+      'A view whose query plan was made by release 0.4.0 uses fields that the newest schemas lack, and gets null for them.',
+    advice: "Change the view's query with CREATE OR REPLACE.",
   },
   'view.keys-by-bytes': {
     severity: 'data-in-doubt',
     meaning:
-      'A view that release 0.4.0 has planned compares keys by their bytes, and their schema has several versions.',
-    advice: 'Run its statement again with OR REPLACE.',
+      'A view whose query plan was made by release 0.4.0 compares keys by their bytes, although the key schema has several versions.',
+    advice: "Run the view's statement again with OR REPLACE.",
     details: ['topic'],
   },
   'view.schemas-unchecked': {
