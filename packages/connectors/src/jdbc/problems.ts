@@ -55,7 +55,7 @@ export const columnNotFilled = problemKind({
   severity: 'remark',
   subject: 'table',
   meaning:
-    "A field is no longer in the records, so its column is filled with the column's default value. Readers of the copy cannot distinguish that default from values that came from the source.",
+    "A field is no longer in the records. In that field's column, new rows get the column's default value, and existing rows keep their old values. Readers of the copy cannot distinguish that default from values that came from the source.",
   advice: 'Drop the column or its default.',
 });
 

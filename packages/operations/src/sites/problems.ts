@@ -30,7 +30,7 @@ export const siteProblems = problemCatalog({
   'site.services-held': {
     severity: 'stalled',
     meaning:
-      "The active site cannot reach the other site, which may have taken over. The active site's connectors, views and tables are paused.",
+      "The active site cannot reach the other site, which may have taken over. The active site's connectors, views and tables are waiting, and process no records.",
     advice: 'If you know that the other site has not taken over, run odradek site go-on.',
   },
   'site.alone': {
