@@ -22,7 +22,7 @@ export async function withTiers(page: string): Promise<string> {
     ),
     rowOf(
       '.ci/run',
-      'all static checks and unit tests, and a short case of each feature against its real counterpart',
+      'the static checks, the unit tests, and short cases against real clients and servers',
       await ciParts(),
       `${CI_BUDGET_MINUTES} minutes, downloads aside`,
     ),

@@ -1,5 +1,4 @@
 /** Our clients and the controller when a leader stops responding without closing a connection. */
-
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Client } from '@odradek/client/any-world';

@@ -77,7 +77,7 @@ async function costOf(
   return {
     'simulated s': (cluster.nowMs - nowMs) / 1000,
     'CPU s': totalMs / 1000,
-    'ms of the longest event': longestMs,
+    'ms of the longest step': longestMs,
     'MB of log': Math.max(...logs.map((log, at) => log.size - (sizes[at] ?? 0))) / MB,
     'false alarms':
       cluster.wrongFencings -

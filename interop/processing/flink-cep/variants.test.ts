@@ -1,5 +1,4 @@
 /** The ways to match that are not compared with Flink give the same results as the one that is. */
-
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { isLongRun } from '@odradek/world/testing/run-length';

@@ -1,5 +1,4 @@
 /** Streams with the serdes of a real schema registry, and without a call of `prepare`. */
-
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type Serde, serdes } from '@odradek/client';

@@ -1,6 +1,5 @@
 /** Changes a cluster of real processes with the commands of the manual, while a producer writes. */
 // Runs in a process of its own, since it waits for real nodes for minutes.
-
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';

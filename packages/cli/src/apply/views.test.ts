@@ -1,5 +1,4 @@
 /** Views as an operator meets them: in `odradek apply`, the doctor, the metrics and a restore. */
-
 import assert from 'node:assert/strict';
 import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

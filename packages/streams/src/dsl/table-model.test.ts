@@ -1,5 +1,4 @@
 /** Random trees of table operators end with the rows that a computation from all input gives. Java shares some faults, so it is no oracle for this. */
-
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { serdes } from '@odradek/client';
