@@ -4,6 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
+import { Client } from '@odradek/client';
 import { LATEST_METADATA_VERSION } from '@odradek/machines/cluster';
 import { eventually } from '@odradek/world/testing';
 import type { NodeKind } from '../../harness/brokers/nodes.ts';
@@ -67,8 +68,10 @@ export function migrateToNewMachines(scene: Scene): Promise<string> {
     const { voters } = await operator.quorum();
     for (const nodes of [brokers, voters])
       assert.deepEqual(new Set(nodes.map(({ id }) => id)), new Set(cluster.brokerIds));
+    // Older connections know only the APIs that the controller had when they were opened.
+    await using client = new Client({ bootstrapServers: cluster.bootstrap });
     for (const id of old)
-      await assert.rejects(operator.admin.unregisterController(id), /CONTROLLER_ID_NOT_REGISTERED/);
+      await assert.rejects(client.admin().unregisterController(id), /CONTROLLER_ID_NOT_REGISTERED/);
   });
 }
 
