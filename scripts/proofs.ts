@@ -31,6 +31,8 @@ if (values.resume) {
   console.log(`${passedCount} of ${chosen.length} proofs have passed with these sources and seed.`);
 }
 const commit = cleanCommit();
+if (commit === undefined && !values.list)
+  console.log('Some files are not committed, so "npm run figures" will not store these results.');
 if (left.length > 0) {
   const options = { startMinutesMax, onOutcome: keep };
   process.exitCode = await runChosen(left, { values, positionals: [] }, options);
