@@ -19,6 +19,8 @@ import { clientOf, type Site, STEADY_TOPIC, startSites } from './site.ts';
 import type { Life } from './steps.ts';
 
 const MINUTES_USUAL = 120;
+/** In a shorter run, the two periods that are compared may have no sample. */
+const MINUTES_MIN = 4;
 const LIVES_A_MINUTE_USUAL = 10;
 /** How many times less often the lives of `service-lives.ts` run. */
 const SERVICE_DIVISOR = 5;
@@ -33,6 +35,7 @@ const LASTING_PROCESSES = [
   'console-process',
   'gateway-process',
   'sql-process',
+  'view-process',
 ];
 
 export const churn: Suite = {
@@ -46,6 +49,7 @@ export const churn: Suite = {
 
 async function runChurn(score: Score, options: SuiteOptions): Promise<void> {
   const durationMs = (options.only.number() ?? MINUTES_USUAL) * 60_000;
+  assert.ok(durationMs >= MINUTES_MIN * 60_000, `--only must be at least ${MINUTES_MIN} minutes`);
   const lifeMs = 60_000 / (options.actions ?? LIVES_A_MINUTE_USUAL);
   const folder = temporaryFolder('churn');
   const samplesFile = join(folder, 'samples.jsonl');
