@@ -166,9 +166,33 @@ export class Acquired {
     return this.#ranges[this.#at]?.deliveryCount ?? 0;
   }
 
+  deliveryCountOf(offset: number): number {
+    return this.#ranges.find(({ lastOffset }) => offset <= lastOffset)?.deliveryCount ?? 0;
+  }
+
   /** Whether the locks of records not handed out yet have expired: other members may have them. */
   isLate(nowMs: number): boolean {
     return this.#isLate(this.#handedTo, nowMs);
+  }
+
+  /** Whether the locks of all records have expired. */
+  hasExpired(nowMs: number): boolean {
+    return this.#lockEnds?.every((endMs) => endMs <= nowMs) ?? this.#lockedUntilMs <= nowMs;
+  }
+
+  /** Ends the locks of the records that a later fetch has acquired again. */
+  loseTo(later: Acquired): void {
+    if (later.topicId !== this.topicId || later.partition !== this.partition) return;
+    for (const [at, own] of this.#ranges.entries()) {
+      const shift = own.firstOffset - (this.#places[at] ?? 0);
+      for (const { firstOffset, lastOffset } of later.#ranges) {
+        const from = Math.max(firstOffset, own.firstOffset) - shift;
+        const to = Math.min(lastOffset, own.lastOffset) + 1 - shift;
+        if (from >= to) continue;
+        this.#lockEnds ??= new Float64Array(this.count).fill(this.#lockedUntilMs);
+        this.#lockEnds.fill(Number.NEGATIVE_INFINITY, from, to);
+      }
+    }
   }
 
   /** Whether this record can still be acknowledged; also while its lock is being renewed. */

@@ -16,6 +16,7 @@ import type { PartitionWait } from '../metrics/consumer-counters.ts';
 import type { ShareCounters } from '../metrics/share-counters.ts';
 import { Fifo } from '../waiting/fifo.ts';
 import { Acquired, isRenewal } from './acquired.ts';
+import { Deliveries } from './deliveries.ts';
 import { Leader } from './leader.ts';
 import { Locks } from './locks.ts';
 import type { ShareConsumerSettings } from './options.ts';
@@ -46,6 +47,7 @@ export class ShareFetcher {
   readonly #commits = new Commits();
   readonly #ready = new Fifo<Delivery>();
   readonly #locks = new Locks();
+  readonly #deliveries = new Deliveries();
   readonly #unseen = new UnseenRecords({
     isLocked: (acquired) => this.holds(acquired) && !acquired.isLate(this.#nowMs()),
     send: (acquired) => this.#sendBack(acquired),
@@ -257,6 +259,7 @@ export class ShareFetcher {
         const isAboutLocks = batches.some(isRenewal);
         this.#commits.note(isAboutLocks ? 'renewals' : 'acknowledgements', acquired, outcome);
         if (!acquired.isOpen) this.#locks.delete(acquired);
+        if (!acquired.isOpen && outcome.isDone) this.#deliveries.delete(acquired);
         this.#tell(resultOf(acquired, batches, outcome));
       },
     });
@@ -343,6 +346,7 @@ export class ShareFetcher {
       session: leader.session,
       lockedUntilMs: this.#nowMs() + leader.lockMs,
     });
+    this.#deliveries.add(acquired, this.#nowMs());
     if (this.#isClosed || this.#isDismissed) {
       this.#unseen.giveBack(acquired);
       return acquired;

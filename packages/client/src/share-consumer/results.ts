@@ -14,6 +14,8 @@ export interface AcknowledgedRange {
   readonly type: AcknowledgementType;
   readonly firstOffset: number;
   readonly lastOffset: number;
+  /** Which delivery of these records was acknowledged. */
+  readonly deliveryCount: number;
 }
 
 export interface AcknowledgementResult extends TopicPartition {
@@ -40,15 +42,18 @@ const types: Readonly<Record<number, AcknowledgementType>> = {
 
 /** Without gaps, which are no records, and renewals, whose callers wait for the outcome. */
 export function resultOf(
-  { topic, partition }: Acquired,
+  acquired: Acquired,
   batches: readonly AcknowledgementBatch[],
   { error, latencyMs }: Outcome,
 ): AcknowledgementResult {
   const ranges = batches.flatMap(({ firstOffset, lastOffset, acknowledgeTypes }) => {
     const type = types[acknowledgeTypes[0] ?? 0];
-    return type === undefined ? [] : [{ type, firstOffset, lastOffset }];
+    if (type === undefined) return [];
+    return [
+      { type, firstOffset, lastOffset, deliveryCount: acquired.deliveryCountOf(firstOffset) },
+    ];
   });
-  return { topic, partition, ranges, error, latencyMs };
+  return { topic: acquired.topic, partition: acquired.partition, ranges, error, latencyMs };
 }
 
 /** What a caller waits for. */

@@ -176,14 +176,15 @@ export class Queue implements Pooled {
   }
 
   #answered({ partition, ranges, error }: AcknowledgementResult): void {
-    for (const { firstOffset, lastOffset } of ranges) {
+    for (const { firstOffset, lastOffset, deliveryCount: count } of ranges) {
       for (let offset = firstOffset; offset <= lastOffset; offset++) {
         const place = `${partition}.${offset}`;
-        const answer = this.#tasks.get(place)?.answer;
-        if (answer === undefined) continue;
+        const task = this.#tasks.get(place);
+        // The result may be that of an earlier delivery, whose lock has expired.
+        if (task?.answer === undefined || task.record.deliveryCount !== count) continue;
         this.#tasks.delete(place);
-        if (error === undefined) answer.resolve();
-        else answer.reject(refusalOf(error));
+        if (error === undefined) task.answer.resolve();
+        else task.answer.reject(refusalOf(error));
       }
     }
   }
