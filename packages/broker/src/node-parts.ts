@@ -215,10 +215,9 @@ export class NodeParts {
     this.telemetry = new ClientTelemetry(world, config);
     this.security.useState(() => this.metadata.state);
     this.audit = configuredAudit(world, opened.auditFile, {
+      ...parts,
       apis: auditedApis,
-      config,
-      metadata: this.metadata,
-      replicas: this.replicas,
+      replicas,
       security,
     });
     this.tier = opened.makeTier?.(this);

@@ -4,6 +4,7 @@
  * (`@odradek/wire/records`).
  */
 export { apiOf, apis, ownApis } from './apis.ts';
+export { auditTags, hasAuditTag } from './audit-tag.ts';
 export {
   backupTags,
   hasBackupTag,

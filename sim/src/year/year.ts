@@ -38,8 +38,8 @@ const LINGERING_TOPIC = 'lingering';
 const LINGERING_MS = 26 * DAY_MS;
 /** Far more than a day takes. */
 const EVENTS_MAX = 2_000_000;
-/** A killed node is fenced; one that has just started leads no partition of the audit topic. */
-const expectedTrouble = /^(broker fenced|cannot write the audit log)$/;
+/** A killed node is fenced. */
+const expectedTrouble = /^broker fenced$/;
 
 export class Year {
   readonly #options: YearOptions;

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import { AUDIT_TOPIC } from '@odradek/machines/cluster';
-import { ZERO_UUID } from '@odradek/wire';
+import { auditTags, type UnknownTag, ZERO_UUID } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import { BatchBuilder, readRecords } from '@odradek/wire/records';
@@ -21,11 +21,15 @@ async function make(client: TestClient, name: string): Promise<number | undefine
   return (await client.ask(wire.createTopics, 7, { topics, timeoutMs: 5000 })).topics[0]?.errorCode;
 }
 
-async function produceTo(client: TestClient, name: string): Promise<number | undefined> {
+async function produceTo(
+  client: TestClient,
+  name: string,
+  unknownTags: readonly UnknownTag[] = [],
+): Promise<number | undefined> {
   const builder = new BatchBuilder();
   builder.append({ timestamp: 1, key: null, value: Buffer.from('a') });
   const partitionData = [{ index: 0, records: Buffer.from(builder.build()) }];
-  const asked = { acks: -1, timeoutMs: 5000, topicData: [{ name, partitionData }] };
+  const asked = { acks: -1, timeoutMs: 5000, topicData: [{ name, partitionData }], unknownTags };
   const { responses } = await client.ask(wire.produce, 9, asked);
   return responses[0]?.partitionResponses[0]?.errorCode;
 }
@@ -219,6 +223,46 @@ suite('the audit topic', () => {
     assert.equal(responses[0]?.errorCode, errorCode.POLICY_VIOLATION);
     const shown = await admin.ask(wire.metadata, 12, { topics, allowAutoTopicCreation: false });
     assert.equal(shown.topics[0]?.isInternal, true);
+  });
+
+  test('takes lines only from a principal with ClusterAction, on the listener for brokers', async () => {
+    const settings = { ...withUsers, 'audit.log.topic.enable': 'true' };
+    await using node = await AuditedNode.start(settings);
+    await using admin = await node.enter('admin');
+    await using ann = await node.enter('ann');
+    await readUntil(admin, ({ event }) => event === 'audit');
+    const creations = [
+      {
+        resourceType: 2,
+        resourceName: AUDIT_TOPIC,
+        resourcePatternType: 3,
+        principal: 'User:ann',
+        host: '*',
+        operation: 2,
+        permissionType: 3,
+      },
+    ];
+    await admin.ask(wire.createAcls, 3, { creations });
+    assert.equal(await produceTo(ann, AUDIT_TOPIC), errorCode.INVALID_TOPIC_EXCEPTION);
+    assert.equal(
+      await produceTo(ann, AUDIT_TOPIC, auditTags),
+      errorCode.TOPIC_AUTHORIZATION_FAILED,
+    );
+    assert.equal(await produceTo(admin, AUDIT_TOPIC, auditTags), errorCode.NONE);
+
+    await using open = await AuditedNode.start({
+      'audit.log.topic.enable': 'true',
+      listeners: 'PLAINTEXT://127.0.0.1:0,BROKERS://127.0.0.1:0,CONTROLLER://127.0.0.1:0',
+      'listener.security.protocol.map':
+        'PLAINTEXT:PLAINTEXT,BROKERS:PLAINTEXT,CONTROLLER:PLAINTEXT',
+      'inter.broker.listener.name': 'BROKERS',
+    });
+    await using client = await open.connect();
+    await readUntil(client, ({ event }) => event === 'audit');
+    assert.equal(
+      await produceTo(client, AUDIT_TOPIC, auditTags),
+      errorCode.INVALID_TOPIC_EXCEPTION,
+    );
   });
 
   test('has all lines until the node gives up its partitions', async () => {

@@ -4,6 +4,7 @@ import type { BrokerValues } from '../config/broker-values.ts';
 import { ConfigError } from '../config/config-error.ts';
 import type { NodeConfig } from '../config/node-config.ts';
 import type { Metadata } from '../metadata/metadata.ts';
+import type { Peers } from '../peers/peers.ts';
 import type { ReplicaSet } from '../replicas/replica-set.ts';
 import type { Security } from '../security/security.ts';
 import { Audit } from './audit.ts';
@@ -16,6 +17,7 @@ interface ConfiguredAuditParts {
   readonly config: NodeConfig;
   readonly apis: AuditedApis;
   readonly metadata: Metadata;
+  readonly peers: Peers;
   readonly replicas: ReplicaSet;
   readonly security: Security;
 }
@@ -53,7 +55,7 @@ export function configuredAudit(
   file: AuditFile | undefined,
   parts: ConfiguredAuditParts,
 ): Audit | undefined {
-  const { apis, config, metadata, replicas, security } = parts;
+  const { apis, config, metadata, security } = parts;
   const hasTopic = config.static.get('audit.log.topic.enable');
   if (file === undefined && !hasTopic) return undefined;
   const rules = auditRules(config.static, apis);
@@ -74,7 +76,7 @@ export function configuredAudit(
   };
   if (file !== undefined) audit.addQueue(new AuditQueue(world, file, options));
   if (hasTopic) {
-    const topic = new AuditTopic({ config, metadata, replicas });
+    const topic = new AuditTopic(parts);
     audit.addQueue(new AuditQueue(world, topic, options));
   }
   security.onAuthentication = (connection, result) => audit.authenticated(connection, result);

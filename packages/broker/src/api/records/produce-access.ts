@@ -3,7 +3,8 @@
  * transactional id; without it the whole request is refused.
  * Spec: the table of operations and resources on protocols in Kafka's documentation; KIP-98.
  */
-import { type Encodable, hasBackupTag } from '@odradek/wire';
+import { AUDIT_TOPIC } from '@odradek/machines/cluster';
+import { type Encodable, hasAuditTag, hasBackupTag } from '@odradek/wire';
 import type * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import { BATCH_HEADER_SIZE, isTransactionalBatch } from '@odradek/wire/records';
@@ -14,7 +15,7 @@ import { failure } from './produce-answers.ts';
 
 type Answer = Encodable<typeof wire.produce.response>;
 
-type Asked = 'Write Topic' | 'Write TransactionalId' | 'Alter Cluster';
+type Asked = 'Write Topic' | 'Write TransactionalId' | 'Alter Cluster' | 'ClusterAction Cluster';
 
 export const checkProduce: Check<wire.ProduceRequest, Answer, Asked> = (
   request,
@@ -26,7 +27,7 @@ export const checkProduce: Check<wire.ProduceRequest, Answer, Asked> = (
   const isRefused = refusal !== errorCode.NONE;
   const topics = isRefused
     ? { allowed: [], refused: topicData }
-    : split(topicData, (topic) => mayWrite(topic, access));
+    : split(topicData, (topic) => mayWrite(topic, request, access));
   if (topics.refused.length === 0) return proceed(request);
   if (acks === 0) access.context.refuse('a Produce request with acks=0 was not authorized');
   const code = isRefused ? refusal : topicCode.errorCode;
@@ -65,7 +66,11 @@ function hasTransactionalRecords({ topicData }: wire.ProduceRequest): boolean {
 
 function mayWrite(
   topic: wire.ProduceRequest['topicData'][number],
-  access: AccessTo<'Write Topic'>,
+  { unknownTags }: wire.ProduceRequest,
+  access: AccessTo<Asked>,
 ): boolean {
-  return access.isUnknownId(topic) || access.may('Write', 'Topic', access.nameOf(topic));
+  if (access.isUnknownId(topic)) return true;
+  const name = access.nameOf(topic);
+  if (name === AUDIT_TOPIC && hasAuditTag(unknownTags)) return access.mayCluster('ClusterAction');
+  return access.may('Write', 'Topic', name);
 }

@@ -3,6 +3,7 @@
  * Does: checks each batch, gives it offsets, and answers when it is committed, with acks=1 when it
  *   is written; with acks=0 it answers nothing, and closes the connection when something went wrong.
  *   With the tag of a restore, batches keep their offsets (`restored-batches.ts`).
+ *   With the tag of the audit, another node writes to the audit topic (`audit/audit-topic.ts`).
  * Since: 3 record batches v2 · 7 zstd · 8 errors of single records · 9 flexible · 10 names the new
  *   leader (KIP-951) · 12 adds partitions to the transaction (KIP-890) · 13 topic ids (KIP-516).
  * Spec: KIP-98, KIP-467.
@@ -19,7 +20,7 @@ import { checkProduce } from './produce-access.ts';
 import { type Outcome, Production } from './production.ts';
 
 export const produce = handler(wire.produce, {
-  permissions: ['Write Topic', 'Write TransactionalId', 'Alter Cluster'],
+  permissions: ['Write Topic', 'Write TransactionalId', 'Alter Cluster', 'ClusterAction Cluster'],
   check: checkProduce,
   audit: {
     administers: false,

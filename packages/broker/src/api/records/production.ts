@@ -2,7 +2,7 @@
 
 import type { AppendOptions, AppendResult } from '@odradek/log';
 import { AUDIT_TOPIC } from '@odradek/machines/cluster';
-import { type Encodable, hasBackupTag } from '@odradek/wire';
+import { type Encodable, hasAuditTag, hasBackupTag } from '@odradek/wire';
 import type * as wire from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
 import {
@@ -258,7 +258,11 @@ export class Production implements BatchAppender {
 
   /** Any client can use that id, so it must not give access to the audit topic. */
   #mayWriteInternal({ topic }: Replica): boolean {
-    return topic !== AUDIT_TOPIC && this.#context.clientId === ADMIN_CLIENT_ID;
+    if (topic !== AUDIT_TOPIC) return this.#context.clientId === ADMIN_CLIENT_ID;
+    const { interBroker } = this.#broker.config.static;
+    return (
+      hasAuditTag(this.#request.unknownTags) && this.#context.listenerName === interBroker.name
+    );
   }
 
   #await(replica: Replica, result: AppendResult, response: PartitionResponse): void {

@@ -120,7 +120,8 @@ export class AuditedNode implements AsyncDisposable {
   }
 
   async connect(clientId = 'test', tls?: ClientTls): Promise<TestClient> {
-    return TestClient.connect(this.broker.bootstrapServers, clientId, tls);
+    const [first = ''] = this.broker.bootstrapServers.split(',');
+    return TestClient.connect(first, clientId, tls);
   }
 
   /** Returns the client and the error code of its authentication. */

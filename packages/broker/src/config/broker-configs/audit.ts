@@ -34,7 +34,7 @@ export const auditConfigs = {
   'audit.log.topic.num.partitions': int(3, 'LOW', {
     valid: atLeast(1),
     internal: true,
-    documentation: 'Partitions of that topic. A node writes to the first one that it leads.',
+    documentation: 'The number of partitions of the audit topic.',
   }),
   'audit.log.topic.replication.factor': short(3, 'LOW', {
     valid: atLeast(1),
