@@ -10,6 +10,7 @@ import { ClientTable } from './client-table.ts';
 import { type InstalledClient, installedCrab, workspaceClients } from './clients/installed.ts';
 import type { ClientLoad, ClientOutcome } from './clients/load.ts';
 import { type BenchRun, inTurns, type Section, startNodes } from './measuring/bench-run.ts';
+import type { Quantity } from './measuring/measurements.ts';
 
 interface NamedLoad extends Pick<ClientLoad, 'action' | 'valueBytes' | 'calls'> {
   readonly name: string;
@@ -114,18 +115,19 @@ function note(
   const { client, load, node } = at;
   const { name } = load;
   const speed = records / 1e3 / seconds;
-  const ofAll = { name: `${name}: ${client.name}`, unit: 'k rec/s', better: 'higher' } as const;
-  run.measured.add(node.kind, ofAll, speed);
-  table?.add(client, { name, unit: 'k rec/s', better: 'higher' }, speed);
-  const less = (unit: string, value: number): void =>
-    table?.add(client, { name, unit, better: 'lower' }, value);
+  const add = (unit: string, better: Quantity['better'], value: number): void => {
+    run.measured.add(node.kind, { name: `${name}: ${client.name}`, unit, better }, value);
+    table?.add(client, { name, unit, better }, value);
+  };
+  const less = (unit: string, value: number): void => add(unit, 'lower', value);
+  add('k rec/s', 'higher', speed);
   if (latency !== undefined) {
     less('p50 ms', latency.p50);
     less('p99 ms', latency.p99);
   }
   less('CPU s/M rec', (cpuSeconds / records) * 1e6);
   less('MB', residentMb);
-  run.say(`${node.kind.padEnd(8)} ${ofAll.name}: ${speed.toFixed(0)} k rec/s`);
+  run.say(`${node.kind.padEnd(8)} ${name}: ${client.name}: ${speed.toFixed(0)} k rec/s`);
 }
 
 async function fill(

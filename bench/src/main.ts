@@ -1,10 +1,7 @@
 /**
- * `npm run bench [-- SECTION… CASE… --quick --store --compare --alone --on apache]`: measures our
- * broker and Apache Kafka alternately on the same machine.
- *
- * `--quick` is shorter, and not stored in the history; `--compare` prints how our ratios have
- * changed since the last stored run; `--alone` only measures our broker, and `--on apache` only
- * Apache Kafka. `--store` keeps the cases of `applications` that ran for the manual. Results never make the command fail.
+ * `npm run bench [-- SECTION… CASE… --quick --rounds N --store --compare --alone --on apache]`: measures our
+ * broker and Apache Kafka alternately on the same machine. `bench/README.md` explains the options.
+ * Results never make the command fail.
  */
 
 import { parseArgs } from 'node:util';
@@ -27,17 +24,19 @@ import { jobs } from './jobs/jobs.ts';
 import { links } from './links.ts';
 import { manyTopics } from './many-topics.ts';
 import type { BenchRun, Section } from './measuring/bench-run.ts';
-import { appendHistory, historyEntry, readHistory } from './measuring/history.ts';
-import { Measurements } from './measuring/measurements.ts';
+import { Measurements, type Median } from './measuring/measurements.ts';
 import { partitions } from './partitions.ts';
 import { patterns } from './patterns/patterns.ts';
 import { rawLoads } from './raw-loads.ts';
 import { registry } from './registry/registry.ts';
 import { scramStorm } from './scram-storm.ts';
 import { serdes } from './serdes.ts';
+import { services } from './services.ts';
 import { shareQueue } from './share-queue.ts';
 import { sql } from './sql/sql.ts';
 import { starts } from './starts.ts';
+import { mediansOf, readResults, withPart, writeResults } from './stored/results.ts';
+import { resultsToExtend, storeMissingParts } from './stored/store.ts';
 import { streams } from './streams.ts';
 import { changeTable, comparisonTable } from './table.ts';
 import { tier } from './tier/tier.ts';
@@ -53,6 +52,7 @@ const sections: readonly Section[] = [
   scramStorm,
   aclLoads,
   starts,
+  services,
   connections,
   manyTopics,
   partitions,
@@ -87,6 +87,7 @@ const { values, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     quick: { type: 'boolean', default: false },
+    rounds: { type: 'string' },
     compare: { type: 'boolean', default: false },
     store: { type: 'boolean', default: false },
     alone: { type: 'boolean', default: false },
@@ -95,7 +96,9 @@ const { values, positionals } = parseArgs({
   },
 });
 if (values.help) {
-  console.log('npm run bench [-- SECTION… CASE… --quick --store --compare --alone --on apache]');
+  console.log(
+    'npm run bench [-- SECTION… CASE… --quick --rounds N --store --compare --alone --on apache]',
+  );
   for (const line of sectionLines()) console.log(line);
   process.exit(0);
 }
@@ -103,6 +106,11 @@ if (values.store && values.quick) {
   console.error('--store needs rounds of the full length; leave out --quick');
   process.exit(2);
 }
+if (values.rounds !== undefined && !/^[1-9]\d*$/.test(values.rounds)) {
+  console.error(`--rounds needs a whole number, such as 3, and not "${values.rounds}"`);
+  process.exit(2);
+}
+if (values.store && positionals.length === 0) process.exit(storeMissingParts() ? 0 : 1);
 const chosen = sections.filter(
   ({ name }) => positionals.length === 0 || positionals.includes(name),
 );
@@ -114,6 +122,8 @@ if (unknown.length > 0) {
   process.exit(2);
 }
 
+const stored = readResults();
+const extended = values.store ? resultsToExtend() : undefined;
 const notMeasured: string[] = [];
 const kinds = await measuredKinds();
 const measured = new Measurements();
@@ -121,6 +131,7 @@ const run: BenchRun = {
   kinds,
   measured,
   ...(values.quick ? quick : full),
+  ...(values.rounds === undefined ? {} : { rounds: Number(values.rounds) }),
   cases: words,
   stores: values.store,
   say: (line) => console.log(`  ${line}`),
@@ -157,18 +168,18 @@ function close(): void {
   const medians = measured.medians();
   console.log('');
   for (const line of comparisonTable(medians)) console.log(line);
-  const before = readHistory().at(-1);
-  if (values.compare) {
-    console.log('');
-    if (before === undefined) console.log('nothing to compare with yet');
-    else {
-      console.log(`since ${before.commit} (${before.at}, ${before.machine.cpu}):`);
-      for (const line of changeTable(medians, before)) console.log(line);
-    }
-  }
+  if (values.compare) printChanges(medians);
   for (const line of notMeasured) console.log(`not measured: ${line}`);
-  const complete = positionals.length === 0 && kinds.length === 2 && !failed;
-  if (complete && !values.quick)
-    appendHistory(historyEntry(medians, { divisor: run.divisor, rounds: run.rounds }));
+  if (extended !== undefined && !failed) {
+    const part = process.argv.slice(2).filter((word) => word !== '--store');
+    writeResults(withPart(extended, part.join(' '), medians));
+  }
   process.exit(failed ? 1 : 0);
+}
+
+function printChanges(medians: readonly Median[]): void {
+  if (stored === undefined) return console.log('\nno run is stored to compare with');
+  const { commit, at, machine } = stored.origin;
+  console.log(`\nsince ${commit} (${at}, ${machine.cpu}):`);
+  for (const line of changeTable(medians, mediansOf(stored))) console.log(line);
 }

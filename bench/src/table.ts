@@ -1,5 +1,4 @@
-/** The tables at the end of a run: both brokers compared, and the change since the last run. */
-import type { HistoryEntry } from './measuring/history.ts';
+/** The tables at the end of a run: both brokers compared, and the change since the stored run. */
 import { keyOf, type Median, ratioOf, type Subject } from './measuring/measurements.ts';
 
 const NOTABLE_PART = 0.05;
@@ -24,11 +23,14 @@ function withRange({ values, rounds }: Median, subject: Subject): string {
   return `${shown(values[subject])} (${shown(Math.min(...all))}–${shown(Math.max(...all))})`;
 }
 
-/** The change of our ratio to Apache Kafka since `before`, or of our value if there is no ratio. */
-export function changeTable(medians: readonly Median[], before: HistoryEntry): readonly string[] {
+/** The change of our ratio to Apache Kafka, for the quantities that have one in both runs. */
+export function changeTable(
+  medians: readonly Median[],
+  before: readonly Median[],
+): readonly string[] {
   const rows = medians.flatMap((one) => {
-    const values = before.medians[keyOf(one)];
-    const [now, then] = [ratioOf(one), values && ratioOf({ ...one, values })];
+    const earlier = before.find((other) => keyOf(other) === keyOf(one));
+    const [now, then] = [ratioOf(one), earlier && ratioOf(earlier)];
     if (now === undefined || then === undefined) return [];
     const change = now / then - 1;
     const word = Math.abs(change) < NOTABLE_PART ? '' : change > 0 ? 'better' : 'WORSE';

@@ -4,9 +4,8 @@
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { APACHE_VERSION } from '@odradek/interop';
-import { type HistoryEntry, historyEntry } from '../measuring/history.ts';
 import type { Subject } from '../measuring/measurements.ts';
+import { currentOrigin, type Origin } from '../measuring/origin.ts';
 import type { StepResult } from './load-program.ts';
 import type { Measurement } from './plan.ts';
 
@@ -21,8 +20,9 @@ export interface StoredStep {
   readonly result?: StepResult | undefined;
 }
 
-export interface PartHead extends Omit<HistoryEntry, 'medians'> {
-  readonly apacheVersion: string;
+export interface PartHead extends Origin {
+  readonly divisor: number;
+  readonly rounds: number;
   /** Absent if they ran one after the other. */
   readonly clustersTakeTurns?: true;
 }
@@ -37,12 +37,15 @@ export type StoredRun = readonly StoredPart[];
 const file = join(import.meta.dirname, '../../applications.jsonl');
 
 export function newPartHead(of: { readonly divisor: number; readonly rounds: number }): PartHead {
-  const { medians: _, ...head } = historyEntry([], of);
-  return { ...head, apacheVersion: APACHE_VERSION, clustersTakeTurns: true };
+  return { ...currentOrigin(), ...of, clustersTakeTurns: true };
 }
 
 export function readStoredRun(): StoredRun {
   return parseRun(readFileSync(file, 'utf8'));
+}
+
+export function clearSteps(): void {
+  writeFileSync(file, '');
 }
 
 export function storeSteps(head: PartHead, steps: readonly StoredStep[]): void {

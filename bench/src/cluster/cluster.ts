@@ -31,7 +31,7 @@ const cases: readonly ClusterCase[] = [
   stops,
   warmUp,
   catchUp,
-  manyPartitions,
+  ...manyPartitions,
   backgroundCheck,
 ];
 

@@ -32,17 +32,22 @@ const orders = [
 ];
 const assignments = Array.from({ length: PER_TOPIC }, (_, index) => orders[index % 3] ?? []);
 
-export const manyPartitions: ClusterCase = {
-  name: 'wide',
-  async run(run, kind) {
-    const divisor = run.divisor < QUICK_DIVISOR ? 1 : QUICK_DIVISOR;
-    const step = PER_TOPIC * GROWTH;
-    const fitting = ((openFiles()?.max ?? Infinity) * OPEN_FILES_SHARE) / step;
-    const large = Math.min(PARTITION_COUNT / divisor, Math.floor(fitting) * step);
-    if (large === 0) return run.skip('many partitions', 'raise the limit of open files');
-    for (const count of [large / GROWTH, large]) await measure(run, kind, count);
-  },
-};
+export const manyPartitions: readonly ClusterCase[] = [caseOf('wide', GROWTH), caseOf('widest', 1)];
+
+/** Its cluster has the largest number of partitions, divided by `smaller`. */
+function caseOf(name: string, smaller: number): ClusterCase {
+  return {
+    name,
+    async run(run, kind) {
+      const divisor = run.divisor < QUICK_DIVISOR ? 1 : QUICK_DIVISOR;
+      const step = PER_TOPIC * GROWTH;
+      const fitting = ((openFiles()?.max ?? Infinity) * OPEN_FILES_SHARE) / step;
+      const largest = Math.min(PARTITION_COUNT / divisor, Math.floor(fitting) * step);
+      if (largest === 0) return run.skip('many partitions', 'raise the limit of open files');
+      await measure(run, kind, largest / smaller);
+    },
+  };
+}
 
 async function measure(run: BenchRun, kind: NodeKind, count: number): Promise<void> {
   const note = (name: string, unit: string, value: number): void =>

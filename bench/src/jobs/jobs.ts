@@ -12,7 +12,7 @@ import {
 } from '@odradek/interop';
 import type { BenchRun, Section } from '../measuring/bench-run.ts';
 import type { Quantity } from '../measuring/measurements.ts';
-import { descendantsOf } from '../measuring/process-cost.ts';
+import { familyOf } from '../measuring/process-cost.ts';
 import type { Figures, Load } from './load.ts';
 import { measureWaiting } from './waiting.ts';
 
@@ -71,6 +71,7 @@ async function compare(
       const [own, other] = [ours, theirs].map((each) => each[field as keyof Figures]);
       if (own === undefined || other === undefined) continue;
       run.measured.add('odradek', { name: `jobs, ${title}`, unit, better }, own);
+      run.measured.add('odradek', { name: `jobs, ${title}: BullMQ`, unit, better }, other);
       const times = better === 'higher' ? own / other : other / own;
       run.say(
         `${title}, ${unit}: ${own.toFixed(2)}, BullMQ ${other.toFixed(2)}: ${times.toFixed(2)} times better`,
@@ -87,10 +88,6 @@ async function wait(run: BenchRun): Promise<void> {
   const name = `jobs, ${size.count.toLocaleString('en')} waiting`;
   run.measured.add('odradek', { name, unit: 'more broker MB', better: 'lower' }, moreMb);
   run.measured.add('odradek', { name, unit: 'p99 ms late', better: 'lower' }, lateMs);
-}
-
-function familyOf(pid: number): number[] {
-  return [0, 1, 2].flatMap((generations) => descendantsOf(pid, generations));
 }
 
 async function startRedis(folder: string): Promise<Disposable & { port: number; pid: number }> {

@@ -14,7 +14,7 @@ export interface BenchRun {
   readonly divisor: number;
   /** The selected cases of a section; empty for all. */
   readonly cases: readonly string[];
-  /** Whether a section that the manual is generated from replaces the stored results of these cases. */
+  /** Whether the run is stored. The section "applications" then stores its single steps too. */
   readonly stores: boolean;
   say(line: string): void;
   /** Records that something cannot be measured on this machine. */

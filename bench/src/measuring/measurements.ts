@@ -14,6 +14,7 @@ export interface Quantity {
 
 /** `floor` is a server that does only what no broker can avoid. */
 export type Subject = NodeKind | 'floor';
+export const SUBJECTS: readonly Subject[] = ['apache', 'odradek', 'floor'];
 
 export interface Median extends Quantity {
   readonly values: Readonly<Partial<Record<Subject, number>>>;
@@ -41,7 +42,7 @@ export class Measurements {
   }
 }
 
-/** Identifies a quantity in the history, so it must not change. */
+/** Identifies a quantity in the stored run. */
 export function keyOf({ name, unit }: Pick<Quantity, 'name' | 'unit'>): string {
   return `${name} [${unit}]`;
 }

@@ -58,6 +58,11 @@ export function descendantsOf(pid: number, generations: number): number[] {
   return children.flatMap((child) => descendantsOf(Number(child), generations - 1));
 }
 
+/** A node, its services, and their own children. */
+export function familyOf(pid: number): number[] {
+  return [0, 1, 2].flatMap((generations) => descendantsOf(pid, generations));
+}
+
 /** The resident memory of a process in MB (10⁶ bytes). */
 export function residentMb(pid: number): number {
   return memoryMb(pid, 'VmRSS');

@@ -6,7 +6,6 @@ import { isHeld } from '../method.ts';
 import type { StoredRun, StoredStep } from '../stored-run.ts';
 
 export const KINDS: readonly NodeKind[] = ['apache', 'odradek'];
-export const SUBJECTS: readonly Subject[] = [...KINDS, 'floor'];
 export const KIND_NAMES: Readonly<Record<Subject, string>> = {
   apache: 'Apache Kafka',
   odradek: 'Odradek',

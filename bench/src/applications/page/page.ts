@@ -1,20 +1,12 @@
 /** The text of `docs/reference/application-loads.md`, from a stored run. It has only what was measured. */
-import type { Subject } from '../../measuring/measurements.ts';
+import { SUBJECTS, type Subject } from '../../measuring/measurements.ts';
 import type { StepResult } from '../load-program.ts';
 import { applicationLoads, CLIENTS } from '../loads.ts';
 import { COUNT_UNITS, P99_MS_MAX } from '../method.ts';
 import { SIZES } from '../plan.ts';
 import type { StoredRun, StoredStep } from '../stored-run.ts';
 import { type Column, ranged, table, whole } from './cells.ts';
-import {
-  heldRate,
-  KIND_NAMES,
-  limitOf,
-  type Selection,
-  SUBJECTS,
-  spreadOf,
-  stepsOf,
-} from './figures.ts';
+import { heldRate, KIND_NAMES, limitOf, type Selection, spreadOf, stepsOf } from './figures.ts';
 import { introduction, methodSection } from './method-text.ts';
 
 /** The steps of one load. */

@@ -1,0 +1,62 @@
+/** `--store`: makes the one run from which the figures of the manual are taken. */
+import { spawnSync } from 'node:child_process';
+import { join } from 'node:path';
+import { clearSteps } from '../applications/stored-run.ts';
+import { currentOrigin, isSameRun } from '../measuring/origin.ts';
+import { type Results, readResults, writeResults } from './results.ts';
+
+/** The arguments of each part. The parts that the README needs are first. */
+const parts: readonly string[] = [
+  'start',
+  'services',
+  'raw',
+  'transactions',
+  'applications one-node fixed keyed keyed-2000-a-second new-connections',
+  'applications one-node fixed franz-go keyed-lz4 batched-lz4 batched-zstd 50-producers-tls 10-groups synced 2000-partitions',
+  'applications three-nodes fixed franz-go java keyed keyed-2000-a-second',
+  'applications one-node sustained franz-go keyed keyed-lz4 batched-lz4 batched-zstd 10-groups',
+  'connections',
+  'shares',
+  'cluster throughput failover',
+  'cluster wide',
+  'cluster widest --alone',
+  'controller brokers controllers rack --alone --rounds 1',
+  'clients --alone',
+  'serdes --alone',
+  'jobs',
+  'streams stateless count count-disk window join exactly-once restore-disk',
+  'patterns',
+  'sql grouping --alone',
+  'views',
+  'iceberg rate few-changes',
+  'connect files',
+  'gateway',
+  'links copying',
+];
+
+/** The stored results, if they are from this commit and machine. Otherwise it begins a new run. */
+export function resultsToExtend(): Results {
+  const origin = currentOrigin();
+  if (!/^[\w.-]*[0-9a-f]{10}$/.test(origin.commit))
+    throw new Error('--store records the commit of its figures, so commit all changes first');
+  const stored = readResults();
+  if (stored !== undefined && isSameRun(stored.origin, origin)) return stored;
+  console.log('The stored figures are from another commit or machine, so a new run begins.');
+  const results = { origin, figures: [] };
+  writeResults(results);
+  clearSteps();
+  return results;
+}
+
+/** Runs the parts that are not stored yet, each in a new process. Returns whether all have succeeded. */
+export function storeMissingParts(): boolean {
+  const stored = new Set(resultsToExtend().figures.map(({ part }) => part));
+  const missing = parts.filter((part) => !stored.has(part));
+  const failed = missing.filter((part, index) => {
+    console.log(`\nPart ${index + 1} of ${missing.length}: ${part}`);
+    const args = [join(import.meta.dirname, '../main.ts'), ...part.split(' '), '--store'];
+    return spawnSync(process.execPath, args, { stdio: 'inherit' }).status !== 0;
+  });
+  for (const part of failed) console.error(`FAILED: ${part}`);
+  return failed.length === 0;
+}
