@@ -45,7 +45,8 @@ export async function found(site: Site, cycleMs: number): Promise<void> {
   const state = site.controller?.state;
   if (state === undefined) throw new Violation('a cluster has a controller', 'at its start');
   await Promise.all(cluster.nodes.map((node) => cluster.stopNode(node)));
-  for (const node of cluster.nodes) ageDisk(node, state);
+  const timestampMs = cluster.client('calendar').clock.nowMs();
+  for (const node of cluster.nodes) ageDisk(node, state, timestampMs);
   await cluster.start();
   await untilInSync(site);
 }

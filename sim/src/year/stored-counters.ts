@@ -20,10 +20,9 @@ export function firstOffsetOf(partition: number): number {
   return 2 ** (31 + (partition % 2)) - MARGIN;
 }
 
-/** Only the metadata and the transactional ids survive. */
-export function ageDisk(node: SimulatedNode, state: State): void {
-  const { disk, clock } = node.machine.boot();
-  const timestampMs = clock.nowMs();
+/** Only the metadata and the transactional ids survive. All nodes need the same timestamp, or their replicas differ. */
+export function ageDisk(node: SimulatedNode, state: State, timestampMs: number): void {
+  const { disk } = node.machine.boot();
   for (const { name, type } of disk.list(DATA)) {
     if (name.endsWith('-offset-checkpoint')) disk.remove(`${DATA}/${name}`);
     if (type !== 'directory') continue;
