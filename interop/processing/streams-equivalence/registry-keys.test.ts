@@ -156,7 +156,7 @@ test('another fixed schema for keys is refused, and the check registers nothing'
   await scene.count(plain('fixed', { schema: first }));
   assert.equal(await scene.refusals(plain('fixed', { schema: first })), '');
   const documented = plain('fixed', { schema: { ...first, doc: 'another' } });
-  assert.match(await scene.refusals(documented), /all keys would be new ones/);
+  assert.match(await scene.refusals(documented), /no new key would match a stored key/);
   assert.deepEqual(await registry.versions('fixed-trips-changelog-key'), [1]);
   await assert.rejects(scene.count(documented), /trips would be misread/);
   const misfit = { ...first, fields: [{ name: 'id', type: 'int' }] };

@@ -65,75 +65,76 @@ const alerts: readonly Alert[] = [
     problem: 'BrokerDown',
     expr: `${brokerDown} unless on (job) odradek_broker_sick{cause="no-controller"}`,
     for: '1m',
-    summary: '$value brokers of $job are down',
+    summary: '$value brokers of the cluster $job are down',
   },
   {
     problem: 'BrokerSick',
     expr: brokerSick,
     for: '1m',
-    summary: 'Broker $broker of $job is sick: $cause',
+    summary: 'Broker $broker of the cluster $job is running but unhealthy: $cause',
   },
   {
     // Without a quorum, only this names the nodes.
     problem: 'BrokerUnreachable',
     expr: `up == 0 and on (job, instance) (last_over_time(${CONTROLLER}_activecontrollercount[1d]) or last_over_time(kafka_brokers[1d])) unless on (job) ${brokerDown}`,
     for: '2m',
-    summary: '$instance of $job does not respond',
+    summary: 'The node $instance of the cluster $job does not respond',
   },
   {
     problem: 'NoController',
     expr: noController,
     for: '1m',
-    summary: '$job has no active controller',
+    summary: 'The cluster $job has no active controller',
   },
   {
     problem: 'VoterAbsent',
     expr: `max by (job) (odradek_quorum_absent_voters) > 0 unless on (job) ${brokerDown}`,
     for: '5m',
-    summary: '$value voters of $job do not take part in the quorum',
+    summary: '$value voters of the cluster $job are not taking part in the controller quorum',
   },
   {
     problem: 'PartitionsOffline',
     expr: `${ofActiveController('offlinepartitionscount')} > 0`,
     for: '1m',
-    summary: '$value partitions of $job have no leader',
+    summary: '$value partitions of the cluster $job have no leader',
   },
   {
     problem: 'TooFewReplicasInSync',
     expr: `sum by (job) (${REPLICAS}_underminisrpartitioncount) > 0`,
     for: '1m',
-    summary: '$value partitions of $job refuse writes',
+    summary:
+      '$value partitions of the cluster $job have too few in-sync replicas and refuse writes',
   },
   {
     problem: 'ReplicasBehind',
     expr: `sum by (job) (${REPLICAS}_underreplicatedpartitions) > 0 unless on (job) (${brokerDown} or ${brokerSick} or kafka_log_logmanager_offlinelogdirectorycount > 0 or ${diskAlmostFull})`,
     for: '10m',
-    summary: '$value partitions of $job have replicas out of sync',
+    summary: '$value partitions of the cluster $job have replicas that are out of sync',
   },
   {
     problem: 'InternalTopicBelowFactor',
     expr: `min by (job, topic) (kafka_topic_partition_replicas{topic=~"__consumer_offsets|__transaction_state|_schemas|_sql-catalog|_connect-.+"}) == 1 and on (job) kafka_brokers >= 3`,
     for: '10m',
-    summary: '$topic of $job has one replica',
+    summary: 'The internal topic $topic of the cluster $job has only one replica',
   },
   {
     problem: 'UncleanElection',
     expr: 'sum by (job) (increase(kafka_controller_controllerstats_uncleanleaderelections_total[10m])) > 0',
     for: '0m',
-    summary: '$job may have lost records',
+    summary: 'The cluster $job may have lost records in an unclean leader election',
   },
   {
     problem: 'CommittedRecordsTruncated',
     // Not an increase: most truncations happen before the first scrape of a process.
     expr: 'odradek_committed_records_truncated_total > 0 and on (job, instance) odradek_log_directory_set_aside_bytes > 0',
     for: '0m',
-    summary: '$instance has set committed records aside',
+    summary: 'The node $instance has truncated committed records and set them aside',
   },
   {
     problem: 'DiskAlmostFull',
     expr: diskAlmostFull,
     for: '2m',
-    summary: '$directory on $instance is almost full',
+    summary: 'The disk of the log directory $directory on $instance is almost full',
   },
   {
     problem: 'DiskFailed',
@@ -151,7 +152,8 @@ const alerts: readonly Alert[] = [
     problem: 'ReplicasDiffer',
     expr: 'min by (job, topic, partition, broker) (odradek_log_first_differing_offset)',
     for: '0m',
-    summary: 'Partition $partition of $topic differs on broker $broker from offset $value on',
+    summary:
+      'The replica of partition $partition of $topic on broker $broker differs from other replicas, starting at offset $value',
   },
   {
     problem: 'WritesRefused',
@@ -161,13 +163,13 @@ const alerts: readonly Alert[] = [
       '(increase(odradek_refused_batches_total{reason=~"too-few-replicas|storage|timeout"}[2m]) > 0 ' +
       `unless on (job) (${REPLICAS}_underminisrpartitioncount > 0 or kafka_log_logmanager_offlinelogdirectorycount > 0 or ${diskAlmostFull}))`,
     for: '5m',
-    summary: '$instance refuses records: $reason',
+    summary: 'The broker $instance is refusing records from producers: $reason',
   },
   {
     problem: 'GroupStuck',
     expr: exceptViews(`${standsStill} and on (job, consumergroup) kafka_consumergroup_members > 0`),
     for: '1m',
-    summary: 'The group $consumergroup is stuck in $topic',
+    summary: 'The consumer group $consumergroup is making no progress in the topic $topic',
   },
   {
     problem: 'GroupKeepsFailing',
@@ -175,13 +177,15 @@ const alerts: readonly Alert[] = [
       'changes((odradek_consumergroup_epoch_left_without_commit > 0)[15m:15s]) >= 2',
     ),
     for: '0m',
-    summary: 'The members of $consumergroup keep leaving before their first commit',
+    summary:
+      'The members of the consumer group $consumergroup keep leaving before they commit any offset',
   },
   {
     problem: 'GroupHasNoOffset',
     expr: `max by (job, consumergroup, topic) (odradek_consumergroup_offsets_without_commit{consumergroup!~"console-consumer-[0-9]+|${VIEW_PREFIX}.+"} > 1)`,
     for: '5m',
-    summary: 'The group $consumergroup has never committed in a partition of $topic',
+    summary:
+      'The consumer group $consumergroup has never committed an offset in a partition of the topic $topic',
   },
   {
     // A sink without members has an alert of its own, or was stopped. Members that keep crashing count as none.
@@ -190,7 +194,8 @@ const alerts: readonly Alert[] = [
       `${standsStill} and on (job, consumergroup) min_over_time(kafka_consumergroup_members{consumergroup!~"connect-.+|${VIEW_PREFIX}.+"}[2m]) == 0 ` +
       'and on (job, topic) changes(kafka_topic_partition_current_offset[60m]) > 0',
     for: '5m',
-    summary: 'The group $consumergroup has no members that last, and $topic waits for it',
+    summary:
+      'The consumer group $consumergroup has unread records in the topic $topic, but has no members or keeps losing them',
   },
   {
     problem: 'GroupMissedRecords',
@@ -199,13 +204,15 @@ const alerts: readonly Alert[] = [
       `max by (job, consumergroup, topic) (${restingOffset} < ${ofPartition('min', 'oldest')})`,
     ),
     for: '5m',
-    summary: 'Records of $topic were deleted before $consumergroup had read them',
+    summary:
+      'Records of the topic $topic were deleted before the consumer group $consumergroup had read them',
   },
   {
     problem: 'ConsumerOvertaken',
     expr: 'sum by (job, topic, reader) (odradek_consumer_missed_offsets) > 0',
     for: '0m',
-    summary: 'The $reader has missed $value offsets of $topic',
+    summary:
+      'The $reader has missed $value offsets of the topic $topic, which were deleted before they were read',
   },
   {
     problem: 'ShareGroupStuck',
@@ -218,13 +225,14 @@ const alerts: readonly Alert[] = [
     // Without a quorum a dead leader is not replaced, and its followers may know an earlier end.
     expr: `max by (job, consumergroup, topic) (${restingOffset} > ${ofPartition('max', 'current')}) unless on (job) (${noController})`,
     for: '2m',
-    summary: 'The group $consumergroup is beyond the end of $topic',
+    summary:
+      'The committed offset of the consumer group $consumergroup is beyond the end of a partition of the topic $topic',
   },
   {
     problem: 'StreamsNotReady',
     expr: 'sum by (job) (kafka_server_group_coordinator_metrics_streams_group_count{state="NotReady"}) > 0',
     for: '5m',
-    summary: '$value Streams applications of $job have no tasks',
+    summary: '$value Streams applications of the cluster $job are not ready and run no tasks',
   },
   {
     problem: 'ConnectWorkersDown',
@@ -249,19 +257,21 @@ const alerts: readonly Alert[] = [
     problem: 'ConnectorDataInDoubt',
     expr: connectorProblems('data-in-doubt'),
     for: '5m',
-    summary: 'What the connector $connector has copied may differ from its source: $code',
+    summary:
+      'The data that the connector $connector has copied may differ from the source data: $code',
   },
   {
     problem: 'ConnectorHasProblems',
     expr: `${connectorStalls} unless on (job) (${noController})`,
     for: '5m',
-    summary: 'The connector $connector does not do all of its work: $code',
+    summary: 'Some of the work of the connector $connector is stalled: $code',
   },
   {
     problem: 'SlotKeepsLog',
     expr: 'max by (job, connector, slot) (odradek_connect_kept_log_bytes > odradek_connect_kept_log_warning_bytes)',
     for: '5m',
-    summary: "The slot $slot of the connector $connector keeps $value bytes of its database's log",
+    summary:
+      "The replication slot $slot of the connector $connector retains $value bytes of the database's write-ahead log",
   },
   {
     problem: 'TableStalled',
@@ -269,13 +279,14 @@ const alerts: readonly Alert[] = [
       `count by (job, connector, topic, table) ((${TABLE}_stalled > 0 unless on (job, connector) ${connectorStalls}) ` +
       `or (${withGroup(pausedTables)} and on (consumergroup, topic) ${standsStill}))`,
     for: '5m',
-    summary: 'The Iceberg table $table gets no records of $topic',
+    summary: 'The Iceberg table $table is receiving no records from the topic $topic',
   },
   {
     problem: 'TableRetentionNear',
     expr: `max by (job, connector, topic, table) (${TABLE}_retention_near) > 0`,
     for: '1m',
-    summary: 'Retention will soon delete records of $topic that the Iceberg table $table lacks',
+    summary:
+      'Retention will soon delete records of the topic $topic that have not been written to the Iceberg table $table',
   },
   {
     problem: 'ViewFailed',
@@ -294,13 +305,13 @@ const alerts: readonly Alert[] = [
     problem: 'ViewHasNoWorker',
     expr: viewsThatAre('waiting'),
     for: '5m',
-    summary: 'No worker has the view $view',
+    summary: 'No worker is running the view $view',
   },
   {
     problem: 'ViewsUnknown',
     expr: `((max by (job) (odradek_sql_views_unknown) == 1 unless on (job) odradek_sql_view_state) or max by (job) (${viewsThatAre('unknown')} unless ${viewsThatAre('running|paused')})) unless on (job) (${noController})`,
     for: '5m',
-    summary: 'It is not known whether the views of $job run',
+    summary: 'The state of the SQL views of the cluster $job is unknown',
   },
   {
     problem: 'ViewBehind',
@@ -313,7 +324,8 @@ const alerts: readonly Alert[] = [
     problem: 'ViewLeavesOutRecords',
     expr: `${viewLeavesOut('late')} or ${viewLeavesOut('bad')}`,
     for: '0m',
-    summary: 'The view $view has left out $value late or bad records',
+    summary:
+      'The view $view has skipped $value records that arrived too late or could not be processed',
   },
   {
     problem: 'LinkFailed',
@@ -326,31 +338,32 @@ const alerts: readonly Alert[] = [
     // Only NaN, which stands for unknown, differs from itself.
     expr: `count by (job, link) ((${LINK_LAG} > ${LINK_LAG_MS_MAX / 1000} or ${LINK_LAG} != ${LINK_LAG}) unless on (job, link, topic) odradek_link_failed_partitions)`,
     for: '2m',
-    summary: 'The link $link is behind its source',
+    summary: 'The cluster link $link is lagging behind its source cluster',
   },
   {
     problem: 'LinkMissedRecords',
     expr: 'sum by (job, link) (odradek_link_missed_offsets) > 0',
     for: '0m',
-    summary: 'The source of the link $link has deleted $value offsets before they were copied',
+    summary: 'The source cluster of the link $link deleted $value offsets before they were copied',
   },
   {
     problem: 'LinkCannotSync',
     expr: 'count by (job, link) (odradek_link_sync_problems != 0)',
     for: '5m',
-    summary: 'The link $link cannot sync all topics, groups, ACLs or schemas',
+    summary: 'The cluster link $link cannot sync some topics, groups, ACLs or schemas',
   },
   {
     problem: 'LinkLeftRecordsBehind',
     expr: 'sum by (job, link) (odradek_link_left_behind_records) > 0',
     for: '1m',
-    summary: 'The source of the link $link has $value offsets that were not copied',
+    summary:
+      'The source cluster of the link $link has $value offsets that were not copied to the promoted topics',
   },
   {
     problem: 'SiteWaits',
     expr: 'count by (job) (odradek_site_services_held == 1)',
     for: '1m',
-    summary: 'The connectors, views and tables of this site wait',
+    summary: 'The connectors, views and Iceberg tables of this site are on hold',
   },
   {
     problem: 'SiteNotProtected',
@@ -362,7 +375,7 @@ const alerts: readonly Alert[] = [
     problem: 'DelayedRecordsLate',
     expr: `max by (job, topic) (odradek_delayed_behind_seconds) > ${DELAYED_SECONDS_MAX}`,
     for: '1m',
-    summary: 'The delayed records of $topic are not delivered in time',
+    summary: 'The delayed records of the topic $topic are overdue for delivery',
   },
   {
     problem: 'DelayedRecordsRefused',
@@ -376,13 +389,13 @@ const alerts: readonly Alert[] = [
       `max by (job, consumergroup, topic) (${LAG_SECONDS} > 600 and ${offsetChanges} > 0) unless on (consumergroup, topic) ${withGroup(`${TABLE}_stalled`)}`,
     ),
     for: '10m',
-    summary: 'The group $consumergroup is $value seconds behind in $topic',
+    summary: 'The consumer group $consumergroup is $value seconds behind in the topic $topic',
   },
   {
     problem: 'TransactionHangs',
     expr: `${REPLICAS}_partitionswithlatetransactionscount > 0`,
     for: '5m',
-    summary: 'A transaction hangs on $instance',
+    summary: 'A partition on $instance has a hanging transaction',
   },
   {
     problem: 'NodeOverloaded',
@@ -394,31 +407,31 @@ const alerts: readonly Alert[] = [
     problem: 'TooManyOpenFiles',
     expr: 'process_open_fds / (process_max_fds - odradek_reserved_fds or process_max_fds) > 0.9 and on (job, instance) kafka_brokers',
     for: '5m',
-    summary: '$instance is running out of open files',
+    summary: 'The node $instance is close to its limit of open files',
   },
   {
     problem: 'CertificateExpires',
     expr: 'odradek_tls_certificate_expiry_seconds - time() < 14 * 86400',
     for: '0m',
-    summary: 'The certificate of $listener on $instance expires soon',
+    summary: 'The certificate of the listener $listener on $instance expires soon',
   },
   {
     problem: 'LoginsFail',
     expr: 'sum by (job, instance, listener) (increase(kafka_server_socket_server_metrics_failed_authentication_total[5m])) > 20',
     for: '5m',
-    summary: 'Clients cannot log in at $listener on $instance',
+    summary: 'Clients are failing to authenticate at the listener $listener on $instance',
   },
   {
     problem: 'KeysRefused',
     expr: 'odradek_tls_keys_refused > 0',
     for: '2m',
-    summary: '$listener on $instance has refused its new TLS keys',
+    summary: 'The listener $listener on $instance has refused its new TLS keys',
   },
   {
     problem: 'RemoteStorageFails',
     expr: 'odradek_remote_storage_failing > 0',
     for: '5m',
-    summary: 'Tiered storage fails on $instance',
+    summary: 'Tiered storage requests are failing on $instance',
   },
   {
     problem: 'RemoteRecordsUnreadable',
@@ -430,7 +443,7 @@ const alerts: readonly Alert[] = [
     problem: 'RemoteStoreNotShared',
     expr: 'odradek_remote_storage_unshared > 0',
     for: '5m',
-    summary: '$instance does not share a remote store with all brokers',
+    summary: 'The broker $instance does not use the same remote store as all other brokers',
   },
   {
     problem: 'BackupOverdue',

@@ -19,7 +19,7 @@ export const runbooks = {
   BrokerDown: {
     severity: 'critical',
     meaning:
-      'A broker has lost its session with the controller, or was unregistered while it had replicas. The partitions that it has, if any, have one replica less.',
+      'A broker has lost its session with the controller, or was unregistered while it still had replicas. Each partition with a replica on that broker has one fewer replica available.',
     steps: [
       'Read the end of its log, and start it again. It catches up by itself.',
       'If it runs, check that it reaches the controllers, and that its machine is not overloaded.',
@@ -29,7 +29,7 @@ export const runbooks = {
   BrokerSick: {
     severity: 'critical',
     meaning:
-      'A broker runs, but its network, disk, processor, clock or open files are at fault. Where they can, other brokers lead its partitions and acknowledge writes without it.',
+      'A broker is running, but has a problem with its network, disk, processor, clock or open files. Where possible, other brokers lead its partitions and acknowledge writes without waiting for that broker.',
     steps: [
       '`odradek doctor` says what to check for each cause. A restart seldom helps.',
       'The broker comes back by itself once it has been well for 20 seconds, or longer after a relapse.',
@@ -39,7 +39,7 @@ export const runbooks = {
   BrokerUnreachable: {
     severity: 'critical',
     meaning:
-      'A node does not respond, although the cluster has not taken it out. Its clients wait or fail.',
+      'A node does not respond, although the controller has not fenced it. Requests from clients to that node wait or fail.',
     steps: [
       'If it has just stopped or frozen, the controller takes it out within seconds, as long as the quorum has a majority.',
       'Otherwise its address cannot be reached from here. Check the network, its certificate, and `advertised.listeners` in its settings.',
@@ -48,7 +48,7 @@ export const runbooks = {
   NoController: {
     severity: 'critical',
     meaning:
-      'No node reports that it leads the quorum. Topics cannot change, and failed leaders are not replaced.',
+      'No node reports that it is the active controller. Topics cannot be changed, and failed partition leaders are not replaced.',
     steps: [
       'Check that Prometheus reaches the nodes.',
       'Start the controllers that are down: more than half of them must run. `odradek doctor` names the nodes that do not respond.',
@@ -57,7 +57,7 @@ export const runbooks = {
   MajorityLost: {
     severity: 'critical',
     meaning:
-      'No leader of the quorum responds: the majority of the voters is down or unreachable. Failed leaders are not replaced.',
+      'No leader of the quorum responds: the majority of the voters is down or unreachable. Failed partition leaders are not replaced.',
     steps: [
       'Start the controllers that are down, with their own disks.',
       'The log of a running node names those that it cannot reach.',
@@ -65,7 +65,8 @@ export const runbooks = {
   },
   VoterAbsent: {
     severity: 'warning',
-    meaning: 'A voter does not take part in the quorum, which survives one failure less.',
+    meaning:
+      'A voter is not taking part in the controller quorum, so the quorum can survive one fewer failure.',
     steps: [
       'Start it, or check its network.',
       'If it is gone or has lost its disk, run `odradek cluster remove-voter ID`, and for its replacement `odradek cluster add-voter ID --at HOST:PORT`, with the address of the controller listener.',
@@ -83,7 +84,7 @@ export const runbooks = {
   ControllerBehind: {
     severity: 'warning',
     meaning:
-      'A controller does not keep up with the metadata log. The quorum survives one failure less.',
+      'A controller is not keeping up with the metadata log, so the quorum can survive one fewer failure.',
     steps: ['`odradek quorum` shows which one. Start it, or check its disk and its network.'],
   },
   PartitionsOffline: {
@@ -106,7 +107,7 @@ export const runbooks = {
   },
   ReplicasBehind: {
     severity: 'warning',
-    meaning: 'Replicas are out of sync although their brokers run.',
+    meaning: 'Some replicas are out of sync, although their brokers are running.',
     steps: [
       'After a restart, this ends when the broker has caught up.',
       "Otherwise check that broker's disk and network, and `follower.replication.throttled.rate`.",
@@ -132,7 +133,7 @@ export const runbooks = {
   NoRoomForReplicas: {
     severity: 'warning',
     meaning:
-      'Replicas of a broker that is down do not fit on the others. Their partitions keep one replica less.',
+      'A broker is down, and the other brokers have no room for its replicas. The affected partitions continue with one fewer replica.',
     steps: [
       'Start that broker again, or add another one.',
       'Or make room: `odradek log dirs` shows what takes the space. The controller then copies the replicas by itself.',
@@ -141,7 +142,7 @@ export const runbooks = {
   InternalTopicBelowFactor: {
     severity: 'warning',
     meaning:
-      'Internal topics have fewer replicas than configured. Groups, transactions, schemas or connectors depend on them.',
+      'Internal topics have fewer replicas than configured. Groups, transactions, schemas or connectors depend on these topics.',
     steps: [
       "Start more brokers, or undo a drain. Odradek's controller then adds the replicas, if the disks have room.",
       'Under another controller, add them with `odradek topics alter TOPIC --replication-factor 3`.',
@@ -150,13 +151,13 @@ export const runbooks = {
   InternalTopicExpires: {
     severity: 'critical',
     meaning:
-      'Internal topics delete old records instead of compacting them. Offsets, schemas or connectors are lost with those.',
+      'Internal topics delete old records instead of compacting them. The offsets, schemas or connector configurations in the deleted records are lost.',
     steps: ['Run `odradek configs alter topic TOPIC --set cleanup.policy=compact`.'],
   },
   SingleReplica: {
     severity: 'warning',
     meaning:
-      'Topics have one replica although the cluster has several machines. They are lost with one disk.',
+      'Some topics have only one replica, although the cluster has several machines. If the disk with that replica fails, its records are lost.',
     steps: [
       'Add replicas with `odradek topics alter TOPIC --replication-factor 3`, and set `default.replication.factor` for new topics.',
     ],
@@ -164,7 +165,7 @@ export const runbooks = {
   UncleanElection: {
     severity: 'critical',
     meaning:
-      'A replica became leader that was not in sync, or that was the only one and had crashed. Acknowledged records may be lost.',
+      "A partition's new leader is a replica that was out of sync, or is the partition's only replica and had crashed. Acknowledged records may have been lost.",
     steps: [
       'The log of the node that was the active controller names the partitions: search it for "unclean election".',
       'Find out why all replicas that were in sync had failed. An only replica has lost nothing if its process died and its machine did not, or if its node was stopped after a disk had become full.',
@@ -174,7 +175,7 @@ export const runbooks = {
   CommittedRecordsTruncated: {
     severity: 'critical',
     meaning:
-      'A replica had committed records that its leader, or the source of its link, lacks. It keeps them aside for a time.',
+      'A replica had committed records that its leader, or the source cluster of its link, does not have. The broker has removed those records from the log, and keeps them in a separate directory for a time.',
     steps: [
       'Search the log of the node for `set aside`, which names the directories.',
       'Read the records with `odradek log dump`, and send those again that are needed.',
@@ -183,7 +184,7 @@ export const runbooks = {
   },
   DiskAlmostFull: {
     severity: 'critical',
-    meaning: 'Less than a tenth of a disk is free. A full disk takes no records.',
+    meaning: 'Less than 10% of a disk is free. A broker cannot write records to a full disk.',
     steps: [
       '`odradek log dirs` shows the replicas. The rest is taken by other programs, or by directories that end in `-stray`.',
       'Lower `retention.ms` of the largest topics, or enlarge the disk. `retention.bytes` frees only whole segments.',
@@ -193,7 +194,8 @@ export const runbooks = {
   },
   DiskFailed: {
     severity: 'critical',
-    meaning: 'A broker has given up a log directory. The replicas in it are offline.',
+    meaning:
+      'A broker has stopped using a log directory that failed. The replicas in that directory are offline.',
     steps: [
       "The broker's log has the error. Free or replace the disk, and restart the broker. An empty disk must be formatted first: the broker's start names the command.",
     ],
@@ -201,7 +203,7 @@ export const runbooks = {
   LogDamaged: {
     severity: 'critical',
     meaning:
-      'A replica has damaged or missing records that are not repaired yet. Its readers stop there.',
+      'A replica has damaged or missing records that have not been repaired yet. Readers of the replica cannot get past those records.',
     steps: [
       'Start all brokers with a replica of the partition: the records are copied from any that has them.',
       "If none has, the broker's log names the offsets and the command that gives them up.",
@@ -211,7 +213,7 @@ export const runbooks = {
   ReplicasDiffer: {
     severity: 'critical',
     meaning:
-      'Replicas that are in sync have different records. What consumers get depends on which one leads.',
+      'In-sync replicas of a partition contain different records. The records that consumers get depend on which replica is the leader.',
     steps: [
       'Decide which replica is wrong: `odradek cluster verify TOPIC` compares them again, and `odradek log dump FILE --decoder text` shows the records of a segment on each broker. In a compacted topic, a key that only one has may be a deleted one.',
       "When `odradek cluster can-stop --broker ID` allows it, stop the broker of the wrong one. Move the partition's folder out of its log directory, and start it: it copies the records from the leader.",
@@ -221,7 +223,7 @@ export const runbooks = {
   WritesRefused: {
     severity: 'warning',
     meaning:
-      'A broker refuses records. They are lost unless their producer handles the error. Reported for ten minutes after the last, if no retry helps.',
+      'A broker is refusing records, which are lost unless their producer handles the error. If retrying cannot fix the error, this problem is reported until ten minutes after the last refusal.',
     steps: [
       "The broker's log names the topic, the client and the error, at `records of a producer are refused`. `odradek configs describe topic TOPIC` shows the limits.",
       "For `timestamp`, compare the clocks of the producer and the broker, and see `message.timestamp.before.max.ms` and `message.timestamp.after.max.ms`. For `too-large`, raise `max.message.bytes`, or lower the producer's `batch.size`.",
@@ -231,7 +233,8 @@ export const runbooks = {
   },
   GroupStuck: {
     severity: 'warning',
-    meaning: 'A group has members and records to read, but its offsets do not move.',
+    meaning:
+      'A consumer group has members and unread records, but its committed offsets are not advancing.',
     steps: [
       '`odradek groups describe GROUP` shows which member has the partition. Read its log.',
       'If none has, the group no longer reads the topic: remove its offsets with `odradek groups delete-offsets GROUP --topic TOPIC`. With `read_committed`, it may wait behind an open transaction, or be ahead of its commit by aborted records.',
@@ -255,7 +258,8 @@ export const runbooks = {
   },
   GroupAbandoned: {
     severity: 'warning',
-    meaning: 'A group has no members, or they keep ending, while records arrive and wait for it.',
+    meaning:
+      'A consumer group has no members, or its members keep exiting, while new records arrive and stay unread.',
     steps: [
       'Start its application again, and read its log to see why it has ended. A batch job catches up at its next run.',
       SKIPPING,
@@ -265,7 +269,7 @@ export const runbooks = {
   StreamsNotReady: {
     severity: 'warning',
     meaning:
-      'A Streams application has instances, but processes nothing, because its topics do not fit it.',
+      'A Streams application has running instances but processes nothing, because a topic that it needs is missing or has the wrong number of partitions.',
     steps: [
       '`odradek streams describe APPLICATION` says why: an input is missing or has got more partitions, or an internal topic may not be created.',
       'Create the input, or deploy a version that repartitions it. `odradek streams check FILE` names the count.',
@@ -273,7 +277,8 @@ export const runbooks = {
   },
   GroupBehind: {
     severity: 'warning',
-    meaning: 'A group makes progress, but its records wait for more than ten minutes.',
+    meaning:
+      'A consumer group is making progress, but records wait more than ten minutes before the group reads them.',
     steps: [
       'Add members, up to one for each partition.',
       'If only some partitions are behind, look for keys with far more records than others.',
@@ -282,7 +287,7 @@ export const runbooks = {
   GroupAhead: {
     severity: 'critical',
     meaning:
-      "A group's offset is beyond the end of a partition, as after a restore, an unclean election or the recreation of its topic. It may skip new records.",
+      "A group's committed offset is beyond the end of a partition, which can happen after a restore, an unclean election or the recreation of the topic. The group may skip new records.",
     steps: [
       'Stop its members. If nothing was written since the loss, move it to the end that is shown: `odradek groups reset-offsets GROUP --topic TOPIC:PARTITION --to-offset END --execute`.',
       'Otherwise that would skip the new records: use `--to-datetime` with the time of the loss instead, or `--to-earliest` for a recreated topic.',
@@ -300,7 +305,7 @@ export const runbooks = {
   ConsumerOvertaken: {
     severity: 'warning',
     meaning:
-      'A consumer has asked for records that were already deleted, and may have gone on without them.',
+      'A consumer has requested records that were already deleted, and may have continued without those records.',
     steps: [
       "`odradek configs describe topic TOPIC` shows the topic's retention. Raise `retention.ms` or `retention.bytes`, or make the consumer faster.",
       "The missed records cannot be read any more. The log of the partition's leader names the first offset. This is reported for ten minutes after the last miss.",
@@ -309,7 +314,7 @@ export const runbooks = {
   ShareGroupStuck: {
     severity: 'warning',
     meaning:
-      'Records wait for a share group, which finishes none of them. Its members are gone or stuck.',
+      "A share group has records to process, but is not finishing any of them. The group's members are gone or stuck.",
     steps: [
       '`odradek groups describe GROUP` shows its members. Start them, or read their logs. One job that takes this long looks the same.',
       'If the group is not needed, delete it with `odradek groups delete GROUP`.',
@@ -336,7 +341,7 @@ export const runbooks = {
   TransactionDoesNotEnd: {
     severity: 'critical',
     meaning:
-      'A transaction is past its timeout, and a partition does not take its marker. Its producer and consumers with `read_committed` wait.',
+      "A transaction is past its timeout, but a partition does not accept the marker that would end the transaction. The transaction's producer and consumers with `read_committed` have to wait.",
     steps: [
       'If a partition has no leader or too few in-sync replicas, fix that first.',
       'After a restore, that broker may log `a transaction marker was refused`: the partition knows a higher coordinator epoch. Each restart of the coordinating broker raises the epoch, so repeat that until the transaction ends.',
@@ -345,7 +350,7 @@ export const runbooks = {
   LinkFailed: {
     severity: 'critical',
     meaning:
-      'A cluster link has stopped copying partitions, because they do not match the source’s logs.',
+      'A cluster link has stopped copying some partitions, because their logs in this cluster do not match the logs in the source cluster.',
     steps: [
       '`odradek links describe LINK` names the cause, and what to do.',
       'If the source has lost records, the copy may be the only one that has them. Read them before you let the link go on.',
@@ -354,7 +359,7 @@ export const runbooks = {
   LinkBehind: {
     severity: 'warning',
     meaning:
-      'The copy of a cluster link is more than a minute behind its source, or nobody knows how far. A failover would lose what came since.',
+      'A cluster link is more than a minute behind its source cluster, or its lag is unknown. A failover now would lose the records that have not been copied yet.',
     steps: [
       '`odradek links describe LINK` tells whether the source answers, and whether the link is paused.',
       'A new link first copies all old records: if its lag falls, wait. If it grows, raise the throttle, or `max.partition.fetch.bytes` for a distant source.',
@@ -363,7 +368,7 @@ export const runbooks = {
   LinkMissedRecords: {
     severity: 'warning',
     meaning:
-      'The source of a cluster link has deleted records before they were copied. The link has gone on behind them.',
+      'The source of a cluster link has deleted records before they were copied. The link has skipped those records and continued with later records.',
     steps: [
       'Raise the retention at the source, or the throttle of the link.',
       '`odradek links describe LINK` names the offsets, and `odradek links recover LINK` clears the report.',
@@ -376,7 +381,8 @@ export const runbooks = {
   },
   LinkLeftRecordsBehind: {
     severity: 'warning',
-    meaning: 'The source of a promoted topic has records that were not copied.',
+    meaning:
+      'A linked topic was promoted, so it is no longer copied, but the source cluster has records of that topic that were not copied.',
     steps: [
       'If their number grows, a producer still writes to the source: move it.',
       '`odradek links describe LINK --partitions` shows the offsets at which to read them there. The report ends with the link, or with a failback.',
@@ -394,7 +400,7 @@ export const runbooks = {
   DelayedRecordsRefused: {
     severity: 'warning',
     meaning:
-      'A topic refuses a delayed record that is due, for its size or its schema. The record is tried again each minute.',
+      'A delayed record is due, but its topic refuses the record because of its size or its schema. The broker retries the delivery every minute.',
     steps: [
       'The log of the broker has the reason, after `a topic refuses a delayed record`.',
       'Change the setting of the topic, or cancel the record by its key. `odradek configs describe topic TOPIC` shows the settings. After the change, the doctor reports the problem until the next try.',
@@ -403,7 +409,7 @@ export const runbooks = {
   SiteWaits: {
     severity: 'critical',
     meaning:
-      'Connectors, views and tables wait, because the active site cannot reach the other one, which may have taken over, or because a takeover is not finished.',
+      'Connectors, views and Iceberg tables are on hold. Either the active site cannot reach the other site, which may have taken over, or a takeover has not finished.',
     steps: [
       '`odradek site describe` tells the role of this site, and what the other one has answered.',
       'If you know that the other site has not taken over, `odradek site go-on` lets this one go on. Repeat a command that was interrupted.',
@@ -412,7 +418,7 @@ export const runbooks = {
   SiteNotProtected: {
     severity: 'warning',
     meaning:
-      'A failover would lose more than a minute, or would break something, or there is no standby site.',
+      'There is no standby site, or a failover to the standby would lose more than a minute of writes or would break something that works at the active site.',
     steps: [
       '`odradek site drill` tells what would be lost or break.',
       'After a failover, run `odradek site rejoin` against the site that was lost, or `odradek site pair` against a new cluster, to make that the standby.',
@@ -420,7 +426,8 @@ export const runbooks = {
   },
   NodeOverloaded: {
     severity: 'warning',
-    meaning: "A node's thread is busy more than nine tenths of the time, so requests wait.",
+    meaning:
+      "The thread that handles a node's requests is busy more than 90% of the time, so requests have to wait.",
     steps: [
       'Use more cores with `odradek start --processes auto`, or add brokers.',
       'Have producers send larger batches (`linger.ms`). `odradek debug bundle` shows where the time goes.',
@@ -429,7 +436,7 @@ export const runbooks = {
   TooManyOpenFiles: {
     severity: 'warning',
     meaning:
-      'A node is near its limit of open files. It keeps the last ones for its logs and for other nodes, and turns clients away.',
+      'A node is near its limit of open files. The node reserves its last file descriptors for its logs and for other nodes, and refuses new client connections.',
     steps: [
       'Raise the limit (`ulimit -n`, `LimitNOFILE`), and look for clients that never close their connections.',
       '`max.connections.per.ip` limits the connections of each address, and can be set while the node runs.',
@@ -451,7 +458,7 @@ export const runbooks = {
   KeysRefused: {
     severity: 'warning',
     meaning:
-      'A listener still uses its former keys, because the new ones are invalid, untrusted or lack a name. A restart would use the new ones, or fail.',
+      'A listener still uses its previous TLS keys, because the new keys are invalid or untrusted, or the new certificate lacks a name. After a restart, the node would use the new keys or fail to start.',
     steps: [
       "Find the reason in the node's log, at `cannot reload TLS keys`, and correct the files.",
       'If a name is meant to go, restart the node.',
@@ -460,7 +467,7 @@ export const runbooks = {
   RemoteStorageFails: {
     severity: 'warning',
     meaning:
-      'Requests to the store of tiered storage fail. Local segments are kept, so disks fill, and consumers of remote records wait.',
+      'Requests to the remote store of tiered storage are failing. Brokers keep their local segments, so their disks fill up, and consumers of remote records have to wait.',
     steps: [
       'Correct the cause that the doctor names: the server, `remote.log.storage.url`, the credentials or their permissions. Uploads resume by themselves.',
       'If a disk will not last, enlarge it. Lowering `retention.ms` also frees space, but deletes the older remote records too.',
@@ -469,7 +476,7 @@ export const runbooks = {
   RemoteRecordsUnreadable: {
     severity: 'critical',
     meaning:
-      'Consumers cannot read some remote records of a partition. Mostly, objects are missing or damaged.',
+      "Consumers cannot read some of a partition's records from tiered storage. The usual cause is that objects in the remote store are missing or damaged.",
     steps: [
       'If `remote.log.storage.url` or a mount has changed, change it back. Otherwise restore the objects, and look for a lifecycle rule that deletes them.',
       'To give up these records and all before them, run `odradek delete-records TOPIC:PARTITION:OFFSET`. The offset is that of the first record to keep.',
@@ -478,7 +485,7 @@ export const runbooks = {
   RemoteStoreNotShared: {
     severity: 'critical',
     meaning:
-      'A broker has no remote store, has another one, or cannot write to it. As a leader, it cannot serve what the others have uploaded.',
+      "A broker has no remote store, uses a different store from the other brokers, or cannot write to the store. As a partition's leader, that broker cannot serve the segments that other brokers have uploaded.",
     steps: [
       'Give all nodes the same `remote.log.storage.url`. A directory must be one shared file system.',
       'If brokers have uploaded to different stores, first copy all objects into the one that stays.',
@@ -496,7 +503,7 @@ export const runbooks = {
   RestoreUnfinished: {
     severity: 'critical',
     meaning:
-      'A restore is running or was interrupted. These topics may be incomplete, and backups of this cluster fail.',
+      'A restore is running or was interrupted. The topics that are being restored may be incomplete, and backups of this cluster fail.',
     steps: [
       'Keep clients away from them. Groups, connectors, users and ACLs come at the end.',
       'If the restore has stopped, repeat its command, and it continues. To give it up, delete these topics.',

@@ -9,7 +9,7 @@ const DATA_PROBLEM_STEPS = [
 export const serviceRunbooks = {
   ConnectWorkersDown: {
     severity: 'critical',
-    meaning: 'Connectors do not run, because no worker of their group does.',
+    meaning: 'Connectors are not running, because no worker of their Connect group is running.',
     steps: [
       "Start the workers. For the worker of a node, see that node's log, and its `connect.listener`.",
       'If those workers were removed permanently, delete their status topic.',
@@ -25,17 +25,19 @@ export const serviceRunbooks = {
   },
   ConnectorLostData: {
     severity: 'critical',
-    meaning: 'Records or values have not arrived through a connector, and will not by themselves.',
+    meaning:
+      'A connector has failed to deliver some records or values, and will not deliver them unless you intervene.',
     steps: DATA_PROBLEM_STEPS,
   },
   ConnectorDataInDoubt: {
     severity: 'warning',
-    meaning: 'What a connector has copied may differ from its source.',
+    meaning: 'The data that a connector has copied may differ from the source data.',
     steps: DATA_PROBLEM_STEPS,
   },
   ConnectorHasProblems: {
     severity: 'warning',
-    meaning: 'A connector runs, but some of its work waits. Nothing is lost while it does.',
+    meaning:
+      'A connector is running, but some of its work is stalled. No data is lost while that work waits.',
     steps: [
       '`odradek connect status CONNECTOR --url http://WORKER` shows all its problems, with advice. It goes on by itself when their cause is gone.',
     ],
@@ -43,7 +45,7 @@ export const serviceRunbooks = {
   SlotKeepsLog: {
     severity: 'critical',
     meaning:
-      "The replication slot of a connector keeps more of its database's log than `slot.warning.bytes`, or than half of what the server allows. That can fill the database's disk, or cost the slot.",
+      "A connector's replication slot retains more of the database's write-ahead log than `slot.warning.bytes`, or more than half of what the server allows. The retained log can fill the database's disk, or the server may invalidate the slot.",
     steps: [
       '`odradek connect status CONNECTOR --url http://WORKER` shows whether it is paused, stopped or failing. Resume or repair it: the log is freed as it catches up.',
       'If it runs, it may be taking a snapshot, or a long transaction may be open in the database. If that is usual there, raise `slot.warning.bytes`.',
@@ -53,7 +55,7 @@ export const serviceRunbooks = {
   TableStalled: {
     severity: 'warning',
     meaning:
-      'An Iceberg table has got no records for more than two commit intervals, although its topic has new ones.',
+      'An Iceberg table has received no records for more than two commit intervals, although its topic has new records.',
     steps: [
       '`odradek iceberg status TOPIC` shows whether its connector is paused, has failed, or cannot reach the store or the catalog. When it runs again, it goes on where the table ends.',
       'If the table is no longer needed, delete its connector. `odradek iceberg remove TOPIC` does that for one of `iceberg add`.',
@@ -63,7 +65,7 @@ export const serviceRunbooks = {
   TableRetentionNear: {
     severity: 'critical',
     meaning:
-      'Retention will soon delete records or tombstones that an Iceberg table lacks, or has done so.',
+      'Retention will soon delete, or has already deleted, records or tombstones that have not been written to an Iceberg table.',
     steps: [
       'Keep the records until the table has caught up: `odradek configs alter topic TOPIC --set retention.ms=-1 --set retention.bytes=-1`. For a compacted topic, raise `delete.retention.ms`.',
       '`odradek iceberg status TOPIC` shows why the table is behind. When it is current, restore the retention.',
@@ -72,7 +74,7 @@ export const serviceRunbooks = {
   RegistryUnreachable: {
     severity: 'critical',
     meaning:
-      'The schema registry does not respond. Clients can use only the schemas that they have loaded.',
+      'The schema registry does not respond. Clients can use only the schemas that they have already loaded.',
     steps: ['Check its address, and read its log. It needs the topic `_schemas`.'],
   },
   ViewFailed: {
@@ -86,14 +88,15 @@ export const serviceRunbooks = {
   },
   ViewStalled: {
     severity: 'critical',
-    meaning: 'A worker has a view, but cannot work on it. Its topic is out of date.',
+    meaning:
+      "A view is assigned to a worker, but the worker cannot make progress. The view's topic is out of date.",
     steps: [
       '`odradek sql "SHOW VIEWS"` tells what it waits for, such as the schema registry or a partition. It goes on by itself when that is back.',
     ],
   },
   ViewHasNoWorker: {
     severity: 'critical',
-    meaning: 'No worker runs a view. Its topic is out of date.',
+    meaning: "A view is not running on any worker. The view's topic is out of date.",
     steps: [
       'At least one node or `odradek sql-server` must run with `sql.views.worker.enable=true` and a schema registry.',
       'If one does, look in its log for `the SQL worker`.',
@@ -101,7 +104,8 @@ export const serviceRunbooks = {
   },
   ViewsUnknown: {
     severity: 'warning',
-    meaning: 'The cluster has views, but no SQL service tells how they are. They may not run.',
+    meaning:
+      'The cluster has views, but no SQL service reports their state. The views might not be running.',
     steps: [
       'Run `odradek sql "SHOW VIEWS"`, and look in the logs of the nodes for `the SQL service`.',
       'If only `odradek sql-server` runs views, have Prometheus scrape its port in the job of this cluster.',
@@ -109,7 +113,8 @@ export const serviceRunbooks = {
   },
   ViewBehind: {
     severity: 'warning',
-    meaning: 'A view does not keep up with its inputs, or its replacement cannot take over.',
+    meaning:
+      'A view is not keeping up with its input topics, or a new version of the view cannot take over from the running version.',
     steps: [
       '`odradek sql "SHOW VIEWS"` has its lag and any error. A new view first reads all old records: if its lag falls, wait.',
       'If the lag does not move, look for an open transaction in its inputs, and at the log of its workers.',
@@ -118,7 +123,8 @@ export const serviceRunbooks = {
   },
   ViewLeavesOutRecords: {
     severity: 'warning',
-    meaning: 'A view has lately left out late or bad records, so its results lack them.',
+    meaning:
+      'A view has recently skipped records that arrived too late or could not be processed, so its results do not include those records.',
     steps: [
       'The topic with its name and `-rejected` tells which, and why: `odradek sql QUERY`, with a query such as `FROM "name-rejected"`.',
       'For late records, replace the view with a longer `grace`. For bad ones, correct their producer or the query.',

@@ -37,7 +37,7 @@ test('the doctor finds a stuck group and missed records, but no fault in an open
     .poll({ timeoutMs: 30_000 });
   const { status, out } = await stage.run('doctor --watch 0.01');
   assert.equal(status, 1);
-  assert.match(out, /do not move\.\n +billing in orders-0 at offset 1, .*\n +- /);
+  assert.match(out, /are not advancing\.\n +billing in orders-0 at offset 1, .*\n +- /);
   assert.match(out, /had read them\.\n +asleep in orders-0 at offset 0\n +- /);
 });
 

@@ -11,15 +11,18 @@ const exact = { exact: true };
 
 export const jsonConverter = converter({
   name: 'org.apache.kafka.connect.json.JsonConverter',
-  summary: 'JSON.',
+  summary: 'Reads and writes data as JSON.',
   settings: {
-    'schemas.enable': setting.boolean('Whether each record is {"schema": …, "payload": …}.', true),
+    'schemas.enable': setting.boolean(
+      'Whether each record includes its schema, in the form {"schema": …, "payload": …}.',
+      true,
+    ),
     'schema.content': setting.string(
       'The schema of all records that a sink reads. If this is set, the records are plain JSON.',
       '',
     ),
     'schemas.cache.size': setting.positive(
-      'How many schemas of records are kept in their parsed form.',
+      'The number of parsed record schemas that the converter caches.',
       1000,
     ),
     'decimal.format': setting.oneOf('BASE64', 'NUMERIC')(

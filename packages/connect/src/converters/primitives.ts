@@ -17,7 +17,7 @@ const encodings = {
 
 const stringConverter = converter({
   name: `${PACKAGE}.storage.StringConverter`,
-  summary: 'Text.',
+  summary: 'Reads and writes data as strings.',
   settings: {
     'converter.encoding': setting.oneOf(
       'UTF-8',
@@ -41,7 +41,8 @@ const stringConverter = converter({
 
 const headerConverter = converter({
   name: `${PACKAGE}.storage.SimpleHeaderConverter`,
-  summary: 'Text, whose type is guessed when it is read. The default for headers.',
+  summary:
+    'Writes values as text, and infers the type of a value from its text when reading. This is the default converter for headers.',
   settings: {},
   create: () => ({
     encode: (value, schema) => (isNull(value) ? null : toLiteral(value, schema)),
@@ -51,7 +52,7 @@ const headerConverter = converter({
 
 const bytesConverter = converter({
   name: `${PACKAGE}.converters.ByteArrayConverter`,
-  summary: 'Bytes, as they are.',
+  summary: 'Passes bytes through unchanged.',
   settings: {},
   create: () => {
     const checked = (value: unknown): Uint8Array => {
@@ -136,7 +137,7 @@ function fixed(
   };
   return converter({
     name: `${PACKAGE}.converters.${name}Converter`,
-    summary: `The type ${type}, in binary.`,
+    summary: `Reads and writes ${type} values in binary form.`,
     settings: {},
     create: () => nullable(schema, encode, decode),
   });

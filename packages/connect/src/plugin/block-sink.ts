@@ -46,7 +46,10 @@ export interface BlockSinkTask<Config> extends ConnectorContext<Config> {
 export function blockSinkConnector<Own extends Settings>(
   plugin: Omit<BlockSinkConnector<Own>, 'type' | 'open'>,
 ): BlockSinkConnector {
-  const transforms = { reason: 'this sink reads the bytes of records', unless: [''] };
+  const transforms = {
+    reason: 'this sink reads the bytes of records directly, so it cannot apply transforms',
+    unless: [''],
+  };
   const open = (): never => {
     throw new ConfigError(`${plugin.name} reads its topics itself, so only a worker can run it`);
   };

@@ -127,7 +127,8 @@ export const topicRecreated = problemKind({
   severity: 'data-in-doubt',
   subject: 'topic',
   meaning: 'A topic was deleted and created again.',
-  advice: 'What the sink had not read of the old one is lost: check the copy.',
+  advice:
+    "Any records of the old topic that the sink had not read are lost. Check the data in the sink's destination.",
 });
 
 export const partitionsAdded = problemKind({

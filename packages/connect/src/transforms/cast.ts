@@ -21,7 +21,7 @@ type Target = (typeof targets)[number];
 
 export const cast = forKeyAndValue({
   name: 'Cast',
-  summary: 'Changes the type of fields, or of all the data.',
+  summary: 'Casts individual fields, or the whole key or value, to another type.',
   settings: {
     spec: setting.parsed(
       parseSpec,

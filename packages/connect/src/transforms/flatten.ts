@@ -9,7 +9,7 @@ const withDefaults = { 'replace.null.with.default': true };
 
 export const flatten = forKeyAndValue({
   name: 'Flatten',
-  summary: 'Turns nested structs into one, with names such as address.city.',
+  summary: 'Flattens nested structs into a single struct, with field names such as address.city.',
   settings: {
     delimiter: setting.string('The delimiter between the parts of a flattened field name.', '.'),
   },

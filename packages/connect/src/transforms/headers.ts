@@ -43,7 +43,7 @@ export const headerFrom = forKeyAndValue({
   name: 'HeaderFrom',
   summary: 'Copies or moves fields into headers.',
   settings: {
-    fields: setting.list('The names of the fields.'),
+    fields: setting.list('The names of the fields to copy or move.'),
     headers: setting.list('The header name for each field in `fields`.'),
     operation: setting.oneOf(
       'move',

@@ -7,20 +7,24 @@ import { defaultsSetting, forKeyAndValue, structOf, withFields } from './key-or-
 
 const fieldFor = (what: string) =>
   setting.string(
-    `The field for ${what}. If the name ends with !, the field is required instead of optional.`,
+    `The name of the field in which to insert ${what}. If the name ends with !, the field is required instead of optional.`,
     null,
   );
 
 export const insertField = forKeyAndValue({
   name: 'InsertField',
-  summary: 'Adds fields with facts about the record, or with a fixed text.',
+  summary:
+    "Adds fields that contain the record's topic, partition, offset or timestamp, or a fixed string.",
   settings: {
-    'topic.field': fieldFor('the topic'),
-    'partition.field': fieldFor('the partition'),
-    'offset.field': fieldFor('the offset, in sinks'),
-    'timestamp.field': fieldFor('the timestamp'),
+    'topic.field': fieldFor("the record's topic"),
+    'partition.field': fieldFor("the record's partition"),
+    'offset.field': fieldFor("the record's offset, which is available only in sink connectors"),
+    'timestamp.field': fieldFor("the record's timestamp"),
     'static.field': fieldFor('static.value'),
-    'static.value': setting.string('The fixed text.', null),
+    'static.value': setting.string(
+      'The fixed string to insert in the field that static.field names.',
+      null,
+    ),
     ...defaultsSetting,
   },
   create: (config) => {

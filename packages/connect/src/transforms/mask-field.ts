@@ -16,9 +16,10 @@ import {
 
 export const maskField = forKeyAndValue({
   name: 'MaskField',
-  summary: 'Replaces fields by zero, an empty text, or a value of your choice.',
+  summary:
+    'Masks fields by replacing their values with zero, an empty string, or a value of your choice.',
   settings: {
-    fields: setting.list('The names of the fields.'),
+    fields: setting.list('The names of the fields to mask.'),
     replacement: setting.string('The value that replaces masked string and number fields.', null),
     ...defaultsSetting,
   },

@@ -8,7 +8,7 @@ import { byTopic } from './routers.ts';
 export const predicates: readonly Predicate[] = [
   predicate({
     name: `${PACKAGE}.predicates.HasHeaderKey`,
-    summary: 'Records with a header.',
+    summary: 'Matches records that have a header with the given name.',
     settings: { name: setting.string('The name of the header.') },
     create:
       ({ name }) =>
@@ -17,7 +17,7 @@ export const predicates: readonly Predicate[] = [
   }),
   predicate({
     name: `${PACKAGE}.predicates.RecordIsTombstone`,
-    summary: 'Records without a value.',
+    summary: 'Matches tombstones, which are records whose value is null.',
     settings: {},
     create:
       () =>
@@ -26,7 +26,7 @@ export const predicates: readonly Predicate[] = [
   }),
   predicate({
     name: `${PACKAGE}.predicates.TopicNameMatches`,
-    summary: 'Records of some topics.',
+    summary: 'Matches records whose topic name matches a regular expression.',
     settings: {
       pattern: setting.pattern('A regular expression that the whole topic name must match.'),
     },

@@ -41,7 +41,7 @@ function stepWith(config: PathConfig): (part: Typed, name: string) => Typed {
 
 export const extractField = forKeyAndValue({
   name: 'ExtractField',
-  summary: 'Replaces a struct by one of its fields.',
+  summary: 'Extracts one field from a struct, and uses that field as the whole key or value.',
   settings: { field: setting.string('The name of the field.'), ...pathSettings },
   create: (config) => {
     const path = pathOf(config.field, config);
@@ -52,7 +52,7 @@ export const extractField = forKeyAndValue({
 
 export const hoistField = forKeyAndValue({
   name: 'HoistField',
-  summary: 'Wraps the data in a struct with one field.',
+  summary: 'Wraps the whole key or value in a struct with one field.',
   settings: { field: setting.string('The name of the field.') },
   create: ({ field }) => {
     const wrapped = bySchema((schema) => schemas.struct({ [field]: schema }));
@@ -126,8 +126,12 @@ function parseRenames(text: string): ReadonlyMap<string, string> {
 
 export const valueToKey = transform({
   name: `${PACKAGE}.ValueToKey`,
-  summary: 'Makes a new key of fields of the value.',
-  settings: { fields: setting.list('The names of the fields.'), ...pathSettings },
+  summary:
+    "Replaces the record's key with a struct that contains the given fields of the record's value.",
+  settings: {
+    fields: setting.list('The names of the fields that form the new key.'),
+    ...pathSettings,
+  },
   create: (config) => {
     const into = stepWith(config);
     const fields = config.fields.map((name) => {
@@ -162,8 +166,8 @@ export const setSchemaMetadata = forKeyAndValue({
   name: 'SetSchemaMetadata',
   summary: 'Sets the name or the version of the schema.',
   settings: {
-    'schema.name': setting.string('The new name.', null),
-    'schema.version': setting.int('The new version.', null),
+    'schema.name': setting.string('The new name of the schema.', null),
+    'schema.version': setting.int('The new version of the schema.', null),
     ...defaultsSetting,
   },
   create: (config) => {

@@ -7,14 +7,15 @@ import { PACKAGE } from './key-or-value.ts';
 
 export const filter = transform({
   name: `${PACKAGE}.Filter`,
-  summary: 'Drops records. Use it with a predicate.',
+  summary:
+    'Drops every record that it is applied to. Use a predicate to select the records to drop.',
   settings: {},
   create: () => () => null,
 });
 
 export const regexRouter = transform({
   name: `${PACKAGE}.RegexRouter`,
-  summary: 'Changes the topic by a regular expression.',
+  summary: "Changes a record's topic name, using a regular expression and a replacement.",
   settings: {
     regex: setting.pattern('A regular expression that the whole topic name must match.'),
     replacement: setting.string(
@@ -37,9 +38,12 @@ export const regexRouter = transform({
 
 export const timestampRouter = transform({
   name: `${PACKAGE}.TimestampRouter`,
-  summary: "Puts the record's date into the name of the topic.",
+  summary: "Adds the record's timestamp, formatted as a date, to the record's topic name.",
   settings: {
-    'topic.format': setting.string('The new topic.', '${topic}-${timestamp}'),
+    'topic.format': setting.string(
+      'The new topic name. `${topic}` is replaced by the original topic name, and `${timestamp}` by the formatted timestamp.',
+      '${topic}-${timestamp}',
+    ),
     'timestamp.format': setting.parsed((text) => new DateFormat(text, { onlyFormats: true }))(
       'The format of the date. `yyyy` is the calendar year. `YYYY` is the week-based year, which may already be the next year from 26 December on.',
       'yyyyMMdd',

@@ -56,7 +56,8 @@ type Config = ConfigOf<typeof settings>;
 
 export const timestampConverter = forKeyAndValue({
   name: 'TimestampConverter',
-  summary: 'Converts between texts, Unix times and dates.',
+  summary:
+    "Converts a time between a string, a Unix time and Connect's Date, Time and Timestamp types.",
   settings,
   create: (config) => {
     const { field, 'target.type': target } = config;

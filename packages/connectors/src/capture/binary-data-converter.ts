@@ -7,7 +7,7 @@ const JSON_CONVERTER = 'org.apache.kafka.connect.json.JsonConverter';
 export const binaryDataConverter = converter({
   name: 'io.debezium.converters.BinaryDataConverter',
   aliases: ['io.debezium.converters.ByteArrayConverter'],
-  summary: 'Bytes as they are, and other values, such as heartbeats, as JSON.',
+  summary: 'Writes bytes unchanged, and can write other values, such as heartbeats, as JSON.',
   settings: {
     'delegate.converter.type': setting.oneOf(JSON_CONVERTER)(
       'The converter for values that are not bytes. If this is not set, such values cause an error.',

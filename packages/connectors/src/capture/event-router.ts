@@ -14,10 +14,22 @@ import {
 import { isChangeEvent, partOf, withFields, withValues } from './event-fields.ts';
 
 const settings = {
-  'table.field.event.id': setting.string('The column for the header `id`.', 'id'),
-  'table.field.event.key': setting.string('The column for the key.', 'aggregateid'),
-  'table.field.event.payload': setting.string('The column for the value.', 'payload'),
-  'table.field.event.timestamp': setting.string('The column for the timestamp.', null),
+  'table.field.event.id': setting.string(
+    'The column whose value becomes the record header `id`.',
+    'id',
+  ),
+  'table.field.event.key': setting.string(
+    'The column whose value becomes the record key.',
+    'aggregateid',
+  ),
+  'table.field.event.payload': setting.string(
+    'The column whose value becomes the record value.',
+    'payload',
+  ),
+  'table.field.event.timestamp': setting.string(
+    'The column whose value becomes the record timestamp.',
+    null,
+  ),
   'table.fields.additional.placement': setting.parsed(placementsOf, 'LIST')(
     'Additional columns to include, as `COLUMN:PLACE` or `COLUMN:PLACE:NAME`. `PLACE` is `header`, `envelope` or `partition`.',
     '',
@@ -34,7 +46,7 @@ const settings = {
     'What to do when a row of the outbox table is updated. With `fatal`, the update is an error. With the other values, the update is dropped.',
     'warn',
   ),
-  'route.by.field': setting.string('The column that chooses the topic.', 'aggregatetype'),
+  'route.by.field': setting.string('The column whose value determines the topic.', 'aggregatetype'),
   'route.topic.regex': setting.pattern(
     'A regular expression that is matched against the value of the column in `route.by.field`.',
     '(?<routedByValue>.*)',
@@ -51,7 +63,8 @@ const settings = {
 
 export const eventRouter = transform({
   name: 'io.debezium.transforms.outbox.EventRouter',
-  summary: 'Turns the inserts into an outbox table into events in topics of their own.',
+  summary:
+    'Turns each row that is inserted into an outbox table into an event, and routes the event to the topic that the row selects.',
   settings,
   unsupported: {
     'table.field.event.schema.version':

@@ -27,8 +27,14 @@ const settings = {
     'drop',
     'rewrite',
     'none',
-  )('The older setting for delete events.', null),
-  'drop.tombstones': setting.boolean('The older setting for tombstones.', null),
+  )(
+    'An older alternative to `delete.tombstone.handling.mode` that determines how delete events are handled.',
+    null,
+  ),
+  'drop.tombstones': setting.boolean(
+    'An older alternative to `delete.tombstone.handling.mode` that determines whether tombstones are dropped.',
+    null,
+  ),
   'add.fields': setting.list(
     'Fields of the event to add, such as `op,table,source.ts_ms:time`.',
     '',
@@ -41,7 +47,7 @@ const settings = {
 
 export const extractNewRecordState = transform({
   name: 'io.debezium.transforms.ExtractNewRecordState',
-  summary: 'Replaces a change event by the row after the change.',
+  summary: 'Replaces a change event with the state of the row after the change.',
   settings,
   unsupported: { 'drop.fields.header.name': 'use the transform ReplaceField' },
   otherSettings: ['drop.fields.from.key', 'drop.fields.keep.schema.compatible'],

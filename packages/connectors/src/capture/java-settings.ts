@@ -22,7 +22,7 @@ export function withNewerNames(properties: Properties): Properties {
 export const only = (value: string, reason: string) => ({ reason, unless: [value] });
 
 const WHOLE_TABLES =
-  'the first snapshot has all rows of all captured tables; for less, use snapshot.mode=no_data and a signal';
+  'the first snapshot reads all rows of all captured tables; to read fewer, use snapshot.mode=no_data and request a snapshot with a signal';
 const NO_CLASSES = 'Java classes cannot be loaded';
 const NO_TYPES = 'schemas do not name SQL types';
 const USE_ROUTER = 'use the transform RegexRouter';

@@ -12,7 +12,7 @@ import { withNewerNames } from './java-settings.ts';
 import { type Mask, masksOf } from './masks.ts';
 
 export const captureSettings = {
-  'database.hostname': setting.parsed(hostOf)('The server.'),
+  'database.hostname': setting.parsed(hostOf)('The host name of the database server.'),
   'database.user': setting.string(
     'A database user with permission to replicate and to read the tables.',
   ),
@@ -85,7 +85,7 @@ export const captureSettings = {
     2048,
   ),
   'signal.data.collection': setting.string(
-    'The qualified name of a table whose new rows are signals.',
+    'The qualified name of the signal table. The connector reads each row that is inserted there as a signal, such as a request for a snapshot.',
     null,
   ),
   'signal.enabled.channels': setting.parsed(

@@ -19,7 +19,8 @@ export const TRUNCATED_HEADER = '__odradek.truncated';
 
 export const tableRouter = transform({
   name: 'io.debezium.transforms.ByLogicalTableRouter',
-  summary: 'Sends the change events of several tables to one topic, and keeps their keys apart.',
+  summary:
+    'Sends the change events of several tables to one topic, and keeps the keys of different tables distinct.',
   settings: {
     'topic.regex': setting.pattern('A regular expression that the whole topic name must match.'),
     'topic.replacement': setting.string(

@@ -4,7 +4,7 @@ export const sourceSettings = {
   file: setting.parsed(pathOf)('A file, a directory, or a glob such as `/var/log/**/*.log`.'),
   topic: setting.string('The topic to write to.'),
   mode: setting.oneOf('tail', 'spool')(
-    '`tail` follows logs through their rotations; `spool` reads files that are delivered as a whole.',
+    'How the files are read. `tail` follows log files as they grow and are rotated, and `spool` reads files that are delivered complete.',
     null,
   ),
   format: setting.oneOf(

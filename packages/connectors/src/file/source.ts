@@ -14,7 +14,7 @@ const ROTATION_MS_MAX = 5000;
 
 export const fileSource = sourceConnector({
   name: 'org.apache.kafka.connect.file.FileStreamSourceConnector',
-  summary: 'Follows files of text, CSV or NDJSON as they grow and are rotated.',
+  summary: 'Reads text, CSV or NDJSON files, and follows them as they grow and are rotated.',
   settings: sourceSettings,
   otherSettings: [],
   opensNoConnection: true,

@@ -37,7 +37,7 @@ const settings = {
     'The address to listen on. Use `0.0.0.0` to accept senders on other machines.',
     '127.0.0.1',
   ),
-  format: payloadFormat('How the body becomes the value.', 'json'),
+  format: payloadFormat('How the request body is converted to the record value.', 'json'),
   'key.header': setting.string('The request header whose value becomes the record key.', null),
   'copy.headers': setting.list('The request headers that become headers of the record.', ''),
   'bearer.token': nonEmptySecret('The bearer token that senders must present.', null),

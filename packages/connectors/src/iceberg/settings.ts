@@ -138,7 +138,7 @@ export const icebergSettings = {
     '',
   ),
   'iceberg.tables.included-columns': setting.list(
-    'The new fields that may get a column in a table with excluded fields. If any other new field appears, the sink stops writing to such a table.',
+    'The new fields for which the sink may add a column to a table that has excluded fields. If any other new field appears, the sink stops writing to that table.',
     '',
   ),
   'iceberg.tables.erase-within-ms': setting.positive(
@@ -180,16 +180,19 @@ const onlyRest = { reason: 'use iceberg.catalog.type=rest or hadoop', unless: ['
 export const unsupportedSettings = {
   'iceberg.tables.dynamic-enabled': { reason: oneTable, unless: ['false'] },
   'iceberg.tables.route-field': oneTable,
-  'iceberg.table.*': 'give such a table a connector of its own',
-  'iceberg.tables.default-id-columns': 'rows are known by the keys of their records',
-  'iceberg.tables.cdc-field': 'change events are recognized by their form',
+  'iceberg.table.*': 'use a separate connector for a table that needs its own settings',
+  'iceberg.tables.default-id-columns': 'rows are identified by the keys of their records',
+  'iceberg.tables.cdc-field': 'change events are recognized by their structure',
   'iceberg.tables.default-commit-branch': {
     reason: 'only the main branch is written',
     unless: ['main'],
   },
   'iceberg.catalog.catalog-impl': onlyRest,
   'basic.auth.credentials.source': { reason: 'use basic.auth.user.info', unless: ['USER_INFO'] },
-  'schema.registry.ssl.truststore.type': { reason: 'convert the file', unless: ['PEM'] },
+  'schema.registry.ssl.truststore.type': {
+    reason: 'convert the truststore to PEM',
+    unless: ['PEM'],
+  },
   ...unsupportedStoreSettings,
   'iceberg.catalog.s3.sse.*': 'set the default encryption of the bucket',
   'iceberg.catalog.s3.remote-signing-enabled': {

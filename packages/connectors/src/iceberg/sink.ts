@@ -3,7 +3,7 @@ import { icebergSettings, otherSettings, topicsOf, unsupportedSettings } from '.
 
 export const icebergSink = blockSinkConnector({
   name: 'org.apache.iceberg.connect.IcebergSinkConnector',
-  summary: 'Keeps each topic as a table of Apache Iceberg, exactly once.',
+  summary: 'Writes the records of each topic to an Apache Iceberg table, exactly once.',
   settings: icebergSettings,
   unsupported: unsupportedSettings,
   otherSettings,

@@ -42,7 +42,7 @@ const ofBucket = 'set the default encryption of the bucket';
 export const unsupportedStoreSettings = {
   'iceberg.catalog.gcs.encryption-key': ofBucket,
   'iceberg.catalog.gcs.decryption-key': ofBucket,
-  'iceberg.catalog.gcs.user-project': 'use a bucket whose owner pays',
+  'iceberg.catalog.gcs.user-project': 'use a bucket without Requester Pays',
   'iceberg.catalog.gcs.impersonate.*': "give the service account to the worker's own login",
   'iceberg.catalog.adls.token-credential-provider': 'use a key or a shared access signature',
 };

@@ -31,10 +31,19 @@ export const connectionSettings = {
   )(
     '`jdbc:postgresql://HOST/DB`, `jdbc:mysql://HOST/DB`, `jdbc:mariadb://HOST/DB` or `jdbc:sqlite:FILE`.',
   ),
-  'connection.user': setting.string('The user, unless the URL has one.', ''),
-  'connection.password': setting.password('The password, unless the URL has one.', ''),
+  'connection.user': setting.string(
+    'The database user, unless the connection URL contains a user.',
+    '',
+  ),
+  'connection.password': setting.password(
+    'The database password, unless the connection URL contains a password.',
+    '',
+  ),
   'db.timezone': timeZoneSetting,
-  'quote.sql.identifiers': setting.oneOf('always')('Names are always quoted.', 'always'),
+  'quote.sql.identifiers': setting.oneOf('always')(
+    'When table and column names are quoted in SQL statements. They are always quoted.',
+    'always',
+  ),
 };
 
 /** They tune Java's connectors. The dialect follows from the URL. */

@@ -37,7 +37,7 @@ const UNKNOWN_VARIABLE =
 
 export const debeziumJdbcSink = sinkConnector({
   name: 'io.debezium.connector.jdbc.JdbcSinkConnector',
-  summary: 'Applies change events to tables of PostgreSQL, MySQL, MariaDB or SQLite.',
+  summary: 'Applies change events to tables in PostgreSQL, MySQL, MariaDB or SQLite.',
   settings: debeziumSettings,
   unsupported: {
     'collection.naming.strategy': JAVA,

@@ -20,7 +20,7 @@ test('text that a column would change is named, also in an array', () => {
   assert.match(`${effectOf('integer[]', [['1'], [null, '007']])}`, /leading zeros/);
   assert.match(`${effectOf('boolean', 'n')}`, /as a boolean/);
   assert.match(`${effectOf('date[]', ['01.12.26'])}`, /swap day and month/);
-  assert.match(`${effectOf('time without time zone', '10:00:00+02:00')}`, /drop the zone/);
+  assert.match(`${effectOf('time without time zone', '10:00:00+02:00')}`, /drop the time zone/);
   for (const [type, value] of [
     ['integer[]', ['7', null]],
     ['boolean', 'false'],
@@ -45,7 +45,7 @@ test('text is known as a number in each form that SQL takes', () => {
     [true, true, true, false],
   );
   assert.throws(() => effectOf('integer', ' 4.66'), /fraction/);
-  assert.throws(() => effectOf('integer', '12E3', undefined, { isKey: true }), /12E3 for 12000/);
+  assert.throws(() => effectOf('integer', '12E3', undefined, { isKey: true }), /12E3 as 12000/);
 });
 
 test('a decimal is refused rather than rounded, also to tens', () => {

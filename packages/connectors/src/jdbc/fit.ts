@@ -51,7 +51,12 @@ export const fitRules: readonly FitRule[] = [
     'would lose the fraction of a number',
     () => tests.hasMoreDecimals(0),
   ),
-  rule('refused', [['decimal'], ['decimal', 'money']], 'would round a decimal', roundsDecimals),
+  rule(
+    'refused',
+    [['decimal'], ['decimal', 'money']],
+    'would round a decimal value',
+    roundsDecimals,
+  ),
   rule(
     'refused',
     [['time', 'event time', 'text'], ['date']],
@@ -70,7 +75,7 @@ export const fitRules: readonly FitRule[] = [
     'holds only times of day in PostgreSQL, and gets a duration, which needs the type interval',
     ({ type }) => type.kind === 'time' && type.isDuration !== true && tests.isOutsideDay,
   ),
-  rule('refused', [['event time'], ['text']], 'would get a date or time as a number'),
+  rule('refused', [['event time'], ['text']], 'would store a date or time as a number'),
   rule(
     'refused',
     [['text'], ['money']],
@@ -80,13 +85,13 @@ export const fitRules: readonly FitRule[] = [
   rule(
     'refused',
     [['text'], ['integer']],
-    'would take a key such as 12E3 for 12000',
+    'would store a key such as 12E3 as 12000',
     ({ isKey }) => isKey && tests.hasExponent,
   ),
   rule(
     'refused',
     [['text'], numbers],
-    'would take a key with leading zeros or spaces for another',
+    'would drop the leading zeros or spaces of a key, and confuse it with another key',
     ({ isKey }) => isKey && tests.isPadded,
   ),
   rule(
@@ -95,12 +100,12 @@ export const fitRules: readonly FitRule[] = [
     'drops the leading zeros or spaces of text',
     () => tests.isPadded,
   ),
-  rule('lossy', [['event time'], numbers], 'gets dates or times as numbers'),
+  rule('lossy', [['event time'], numbers], 'stores dates or times as numbers'),
   // A `bigint` is what the sink itself creates where it has no `interval`.
   rule(
     'lossy',
     [['interval'], [...numbers, 'text']],
-    'gets intervals as numbers of microseconds, which only bigint is meant for',
+    'receives intervals as numbers of microseconds, but only a bigint column is meant for such numbers',
     ({ type }) => !(type.kind === 'integer' && type.bits === 64) && always,
   ),
   rule(
@@ -113,11 +118,15 @@ export const fitRules: readonly FitRule[] = [
     ({ type }) => tests.hasMoreDecimals(scaleOf(type)),
   ),
   rule('lossy', [[...numbers, 'text'], ['float']], 'rounds values to its precision', roundsFloats),
-  rule('lossy', [['bits', 'bytes'], ['text']], 'gets bytes, and may keep them as hexadecimal text'),
+  rule(
+    'lossy',
+    [['bits', 'bytes'], ['text']],
+    'receives bytes, and may store them as hexadecimal text',
+  ),
   rule(
     'lossy',
     [['array'], ['text']],
-    'gets arrays as JSON text',
+    'stores arrays as JSON text',
     ({ type }) => type.kind === 'text' && type.mayBeJson !== true && always,
   ),
   // SQL refuses text that is too long, unless the rest is spaces.
@@ -131,7 +140,7 @@ export const fitRules: readonly FitRule[] = [
   rule(
     'lossy',
     [['text'], ['bytes']],
-    "gets the characters of a change event's text, such as Base64, as its bytes",
+    "stores the characters of a change event's text, such as Base64, as bytes without decoding them",
     ({ isOfEvents }) => isOfEvents && always,
   ),
   rule(
@@ -158,7 +167,7 @@ export const fitRules: readonly FitRule[] = [
   rule(
     'lossy',
     [['text'], ['date', 'time', 'timestamp']],
-    'may swap day and month, or drop the zone, of times in a text that is not like 2026-01-31 12:00:00 (the transform TimestampConverter parses others)',
+    'may swap day and month, or drop the time zone, if the text is not in a format like 2026-01-31 12:00:00 (the transform TimestampConverter parses other formats)',
     ({ type }) => ('hasZone' in type && type.hasZone ? tests.isNoIsoInstant : tests.isNoIsoTime),
   ),
   rule(
@@ -170,7 +179,7 @@ export const fitRules: readonly FitRule[] = [
   rule(
     'lossy',
     [['decimal', 'text', 'array', 'struct'], ['json']],
-    'rounds long numbers in MySQL, which longtext keeps',
+    'rounds long numbers in MySQL, whereas a longtext column keeps all their digits',
     ({ type }) => type.kind === 'json' && type.roundsNumbers && tests.hasLongNumber,
   ),
 ];

@@ -20,7 +20,7 @@ export const tableWithoutKey = problemKind({
   meaning:
     'The change events of a table have no key, which an upsert needs. The sink continues with the other tables.',
   advice:
-    'Give the table a primary key at the source: it is copied with the snapshot that follows. If it only gets inserts, you can instead leave the topic out, and copy it by a second sink with insert.mode=insert.',
+    'Give the table a primary key at the source: the snapshot that follows then copies the table. If the table only gets inserts, you can instead remove its topic from this sink, and copy the topic with a second sink that has insert.mode=insert.',
 });
 
 export const rowsAwaited = problemKind({
@@ -173,8 +173,9 @@ export const rowsNotPolled = problemKind({
   severity: 'data-in-doubt',
   subject: 'table',
   meaning:
-    'The source skips rows because of their ids or timestamps. This problem ends when its cause is gone.',
-  advice: 'Check the column by which the table is polled.',
+    'The source connector skips some rows because of the values in their incrementing or timestamp column. This problem ends when its cause is gone.',
+  advice:
+    'Check the values in the incrementing or timestamp column by which the source finds new rows.',
 });
 
 export const offsetOutdated = problemKind({

@@ -10,7 +10,10 @@ export const sourceSettings = {
     'timestamp',
     'timestamp+incrementing',
   )('How new rows are recognized. `bulk` reads all rows at each poll.'),
-  'incrementing.column.name': setting.string('A column of unique, increasing integers.', ''),
+  'incrementing.column.name': setting.string(
+    'The column by which new rows are recognized. It must hold unique, increasing integers.',
+    '',
+  ),
   'timestamp.column.name': setting.list(
     "The columns that hold the time of a row's last change. The first column that is not null is used.",
     '',

@@ -14,7 +14,8 @@ const USE_LISTS = 'use table.whitelist and table.blacklist, with qualified names
 export const jdbcSource = sourceConnector({
   name: 'io.confluent.connect.jdbc.JdbcSourceConnector',
   aliases: ['io.aiven.connect.jdbc.JdbcSourceConnector'],
-  summary: 'Polls tables or a query of PostgreSQL, MySQL, MariaDB or SQLite for new rows.',
+  summary:
+    'Polls PostgreSQL, MySQL, MariaDB or SQLite for new rows in tables or in the result of a query.',
   settings: sourceSettings,
   unsupported: {
     'query.suffix': { reason: USE_QUERY, unless: [''] },

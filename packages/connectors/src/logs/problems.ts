@@ -4,7 +4,8 @@ import { problemKind } from '@odradek/connect';
 export const messagesDropped = problemKind({
   code: 'syslog.messages-dropped',
   severity: 'data-lost',
-  meaning: 'UDP messages came faster than they could be written.',
+  meaning:
+    'Syslog messages were dropped, because they arrived over UDP faster than the connector could write them.',
   advice: 'Use TCP, or raise net.core.rmem_max.',
 });
 

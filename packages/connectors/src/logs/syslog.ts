@@ -24,7 +24,11 @@ const DROP_CHECK_MS = 2000;
 
 const settings = {
   topic: setting.string('The topic to write to.', 'syslog'),
-  'syslog.listener': setting.oneOf('UDP', 'TCP', 'TLS')('The transport.', 'UDP'),
+  'syslog.listener': setting.oneOf(
+    'UDP',
+    'TCP',
+    'TLS',
+  )('The protocol over which syslog messages are received.', 'UDP'),
   'syslog.listen.address': setting.string(
     'The address to listen on. Use `0.0.0.0` to accept senders on other machines.',
     '127.0.0.1',

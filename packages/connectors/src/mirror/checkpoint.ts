@@ -23,7 +23,8 @@ const FIRST_SYNC_MS_MAX = 60_000;
 
 export const mirrorCheckpoint = sourceConnector({
   name: 'org.apache.kafka.connect.mirror.MirrorCheckpointConnector',
-  summary: 'Translates the offsets of groups, so that consumers can move to the target.',
+  summary:
+    'Translates the offsets of consumer groups, so that consumers can move to the target cluster.',
   unsupported: javaClasses,
   hasRawRecords: true,
   otherSettings: sharedSettings,

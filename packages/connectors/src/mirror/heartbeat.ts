@@ -7,7 +7,8 @@ import { flowSettings, intervalMs, replicationFactor, sharedSettings } from './s
 
 export const mirrorHeartbeat = sourceConnector({
   name: 'org.apache.kafka.connect.mirror.MirrorHeartbeatConnector',
-  summary: 'Writes the time to the topic `heartbeats`, whose copies show that mirroring works.',
+  summary:
+    'Periodically writes the current time to the topic `heartbeats`. Mirrored copies of that topic show that mirroring works.',
   settings: {
     ...flowSettings,
     'emit.heartbeats.enabled': setting.boolean('Whether heartbeats are written.', true),

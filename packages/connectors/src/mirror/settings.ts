@@ -33,7 +33,10 @@ export const mirrorSettings = {
   'source.cluster.bootstrap.servers': setting.string(
     'The brokers of the source cluster. Its security settings also have the prefix `source.cluster.`.',
   ),
-  enabled: setting.boolean('Whether the connector does anything.', true),
+  enabled: setting.boolean(
+    'Whether the connector is enabled. A disabled connector does nothing.',
+    true,
+  ),
   topics: patterns('The topics to mirror, as regular expressions.', '.*'),
   'topics.exclude': patterns(
     'The topics to leave out.',
@@ -42,7 +45,10 @@ export const mirrorSettings = {
   'replication.policy.class': javaClass({
     DefaultReplicationPolicy: 'prefix',
     IdentityReplicationPolicy: 'identity',
-  })('Whether `orders` becomes `SOURCE.orders`, or keeps its name.', 'DefaultReplicationPolicy'),
+  })(
+    "How mirrored topics are named. `DefaultReplicationPolicy` copies the topic `orders` to `SOURCE.orders`, and `IdentityReplicationPolicy` keeps the topic's name.",
+    'DefaultReplicationPolicy',
+  ),
   'replication.policy.separator': setting.string(
     'The separator between the name of the source cluster and the topic name.',
     '.',

@@ -21,8 +21,8 @@ const refusals = new Set([2, 52, 53, 66, 121, 11_000]);
 
 const settings = {
   'connection.uri': mongoUri,
-  database: setting.string('The database.'),
-  collection: setting.string('The collection.', '${topic}'),
+  database: setting.string('The name of the database.'),
+  collection: setting.string('The name of the collection to write to.', '${topic}'),
   'document.id': setting.oneOf(
     'key',
     'whole-key',

@@ -10,7 +10,7 @@ import { mongoUri } from './connection.ts';
 
 export const sourceSettings = {
   'connection.uri': mongoUri,
-  database: setting.string('The database.'),
+  database: setting.string('The name of the database.'),
   collection: setting.string(
     'The collection to capture. By default, all collections are captured.',
     null,
@@ -23,7 +23,10 @@ export const sourceSettings = {
     'Whether the connector reports the existing documents as inserts when it first starts.',
     'latest',
   ),
-  pipeline: setting.parsed(stagesOf)('Aggregation stages for the events, as a JSON array.', '[]'),
+  pipeline: setting.parsed(stagesOf)(
+    'The aggregation stages that MongoDB applies to the change events, as a JSON array.',
+    '[]',
+  ),
   'publish.full.document.only': setting.boolean(
     'Whether the record value is the document instead of the change event. A delete is then written as a tombstone.',
     false,

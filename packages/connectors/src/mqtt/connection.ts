@@ -21,7 +21,7 @@ export const mqttSettings = {
     if (url !== null && schemes.test(url.protocol)) return url;
     throw new ConfigError('must begin with mqtt://, mqtts://, ws:// or wss://');
   })('The URI of the MQTT broker, with the scheme `mqtt`, `mqtts`, `ws` or `wss`.'),
-  'mqtt.username': setting.string('The user.', null),
+  'mqtt.username': setting.string('The user name for the MQTT broker.', null),
   'mqtt.password': setting.password("The user's password.", ''),
   'mqtt.qos': setting.oneOf('0', '1')(
     'The MQTT quality of service level. With 0, messages can be lost.',

@@ -29,9 +29,14 @@ const notYet = new Error('not written yet');
 const RETAINED_IF_NEW = 1;
 
 const settings = {
-  'mqtt.topics': setting.list('Topic filters, such as `sensors/+/temperature`.'),
+  'mqtt.topics': setting.list(
+    'The MQTT topic filters to subscribe to, such as `sensors/+/temperature`.',
+  ),
   topic: setting.string('The topic to write to.'),
-  format: payloadFormat('How the payload becomes the value.', 'bytes'),
+  format: payloadFormat(
+    'How the payload of an MQTT message is converted to the record value.',
+    'bytes',
+  ),
   'mqtt.client.id': setting.string(
     "The client id, which identifies the session at the MQTT broker. The default is `odradek-` followed by the connector's name.",
     null,
@@ -48,7 +53,7 @@ type Task = SourceTask<Config>;
 
 export const mqttSource = sourceConnector({
   name: 'odradek.MqttSourceConnector',
-  summary: 'Subscribes to MQTT topics. The MQTT topic of a message becomes its key.',
+  summary: 'Subscribes to MQTT topics. The MQTT topic of each message becomes the record key.',
   settings,
   otherSettings: [],
   validate: (config, context) =>

@@ -21,7 +21,7 @@ export const mysqlSettings = {
     'required',
     'verify_ca',
     'verify_identity',
-  )('Whether to use TLS, and what to check.', 'preferred'),
+  )("Whether the connection uses TLS, and how the server's certificate is verified.", 'preferred'),
   'database.ssl.ca': setting.string(
     "A PEM file with the certificates to trust. If this is set, the server's certificate is verified in every mode that uses TLS.",
     null,

@@ -39,7 +39,7 @@ export const mysqlSource = sourceConnector({
     'include.query': only('false', 'events do not have the SQL statement'),
     'database.initial.statements': "use the server's init_connect",
     'database.ssl.truststore': 'use database.ssl.ca',
-    'database.ssl.keystore': 'there is no login by certificate',
+    'database.ssl.keystore': 'authentication with a client certificate is not supported',
     'database.useSSL': only('false', USE_SSL_MODE),
     'database.requireSSL': only('false', USE_SSL_MODE),
     'database.verifyServerCertificate': only('false', USE_SSL_MODE),

@@ -5,7 +5,8 @@ export const newerVersions = problemKind({
   code: 'opensearch.newer-versions',
   severity: 'data-in-doubt',
   subject: 'partition',
-  meaning: 'Documents have versions above the offsets of the records that should replace them.',
+  meaning:
+    "The sink uses a record's offset as the version of its document, and some documents already have a higher version than the record that should replace them.",
   advice:
     'Higher versions are expected while the task catches up after a restart. At any other time they mean that the topic was recreated or that keys have moved to other partitions, and you should rebuild the index.',
 });

@@ -19,7 +19,7 @@ export const opensearchSink = sinkConnector({
     'topic.schema.ignore': { reason: 'use a second connector with schema.ignore', unless: [''] },
     'drop.invalid.message': { reason: 'use errors.tolerance', unless: ['false'] },
     'index.write.method': { reason: 'use write.method', unless: ['insert'] },
-    'external.version.header': 'the version is the offset',
+    'external.version.header': 'the version of a document is always the offset of its record',
     'data.stream.type': { reason: 'data streams are not written', unless: ['none'] },
     'data.stream.enabled': { reason: 'data streams are not written', unless: ['false'] },
     'elastic.https.ssl.truststore.location': 'use ssl.ca.location',

@@ -8,8 +8,11 @@ import { type Server, tlsMode } from '../sql/server.ts';
 export const postgresSettings = {
   ...captureSettings,
   'database.port': setting.positive("The server's port.", 5432),
-  'database.dbname': setting.string('The database.'),
-  'database.sslmode': tlsMode('Whether to use TLS, and what to check.', 'prefer'),
+  'database.dbname': setting.string('The name of the database.'),
+  'database.sslmode': tlsMode(
+    "Whether the connection uses TLS, and how the server's certificate is verified.",
+    'prefer',
+  ),
   'database.sslrootcert': setting.string(
     "A PEM file with the certificates to trust. If this is set, the server's certificate is verified in every mode that uses TLS.",
     null,
@@ -20,11 +23,11 @@ export const postgresSettings = {
     null,
   ),
   'plugin.name': setting.oneOf('pgoutput')(
-    'The output plugin, which is part of PostgreSQL.',
+    'The logical decoding output plugin. `pgoutput` is built into PostgreSQL.',
     'pgoutput',
   ),
   'slot.name': setting.parsed(slotName)(
-    'The replication slot. Each connector needs its own.',
+    'The name of the replication slot. Each connector needs its own slot.',
     'debezium',
   ),
   'slot.failover': setting.boolean(
@@ -35,7 +38,10 @@ export const postgresSettings = {
     'How much write-ahead log the replication slot may retain before the connector warns. If half of `max_slot_wal_keep_size` is less, that amount is the limit instead.',
     1024 ** 3,
   ),
-  'publication.name': setting.string('The publication.', 'dbz_publication'),
+  'publication.name': setting.string(
+    'The name of the PostgreSQL publication from which the connector reads changes.',
+    'dbz_publication',
+  ),
   'publication.autocreate.mode': setting.oneOf(
     'all_tables',
     'filtered',

@@ -18,7 +18,7 @@ export const redisSink = sinkConnector({
   summary: 'Adds an entry to a Redis stream for each record.',
   settings: {
     'redis.uri': redisUri,
-    'redis.stream.name': setting.string('The key of the stream.', '${topic}'),
+    'redis.stream.name': setting.string('The Redis key of the stream.', '${topic}'),
     'redis.stream.max.length': setting.positive(
       'The stream is trimmed to this many entries.',
       null,

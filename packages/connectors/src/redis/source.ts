@@ -22,13 +22,13 @@ export const redisSource = sourceConnector({
   supportsExactlyOnce: true,
   settings: {
     'redis.uri': redisUri,
-    'redis.stream.name': setting.string('The key of the stream.'),
+    'redis.stream.name': setting.string('The Redis key of the stream.'),
     'redis.stream.offset': setting.string(
       'The entry ID after which the connector begins reading when it first starts. Use `$` to read only new entries.',
       '0-0',
     ),
     'redis.values': setting.oneOf('string', 'bytes')(
-      "The type of the values of an entry's fields.",
+      'Whether the field values of a stream entry are read as strings or as bytes.',
       'string',
     ),
     topic: setting.string('The topic to write to.'),

@@ -25,7 +25,7 @@ function registryConverter(
 ): Converter {
   return converter({
     name: `io.confluent.connect.${name}`,
-    summary: `Data with the id of its ${schemaType} schema in a registry.`,
+    summary: `Reads and writes ${schemaType} data that carries the id of its schema in a schema registry.`,
     settings: registrySettings,
     async create(config, part) {
       const { registryConversion } = await import('./conversion.ts');

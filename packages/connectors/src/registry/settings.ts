@@ -7,7 +7,7 @@ const strategy = javaClass({
   TopicNameStrategy: 'topic',
   RecordNameStrategy: 'record',
   TopicRecordNameStrategy: 'topic-record',
-})('How subjects are named.', 'TopicNameStrategy');
+})('How the converter derives the name of the registry subject for a schema.', 'TopicNameStrategy');
 
 export const registrySettings = {
   'schema.registry.url': setting.parsed(

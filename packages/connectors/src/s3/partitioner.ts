@@ -27,7 +27,10 @@ export const partitionerSettings = {
     DailyPartitioner: 'day',
     HourlyPartitioner: 'hour',
   })('How directories are named.', 'DefaultPartitioner'),
-  'partition.field.name': setting.list('The fields for `FieldPartitioner`.', ''),
+  'partition.field.name': setting.list(
+    'The record fields whose values `FieldPartitioner` uses in directory names.',
+    '',
+  ),
   'path.format': setting.parsed(jodaFormat)(
     'The pattern of the directory names for `TimeBasedPartitioner`.',
     HOURLY,

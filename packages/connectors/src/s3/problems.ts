@@ -5,7 +5,8 @@ export const lateObjects = problemKind({
   code: 's3.late-objects',
   severity: 'data-in-doubt',
   subject: 'partition',
-  meaning: 'Objects were written with offsets that the source had already passed.',
+  meaning:
+    'New objects have appeared with offsets that the S3 source connector had already read past.',
   advice: "If the topic was recreated, reset the connector's offsets.",
 });
 
@@ -38,6 +39,6 @@ export const timesCut = problemKind({
 export const unconditional = problemKind({
   code: 's3.no-conditional-writes',
   severity: 'remark',
-  meaning: 'The store refuses or ignores conditional writes.',
+  meaning: 'The object store refuses or ignores conditional writes.',
   advice: 'If you can, use an object store that supports conditional writes.',
 });

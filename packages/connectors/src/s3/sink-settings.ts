@@ -59,7 +59,7 @@ export const sinkSettings = {
     'fail',
   ),
   'schema.compatibility': setting.oneOf('NONE')(
-    'Each change of the schema starts a new object.',
+    'How schema changes are handled. With `NONE`, each change of the schema starts a new object.',
     'NONE',
   ),
   ...partitionerSettings,
@@ -67,7 +67,10 @@ export const sinkSettings = {
     'The server-side encryption algorithm: `AES256` or `aws:kms`.',
     '',
   ),
-  's3.sse.kms.key.id': setting.string('The key for `aws:kms`.', ''),
+  's3.sse.kms.key.id': setting.string(
+    'The id of the KMS key that encrypts objects if `s3.ssea.name` is `aws:kms`.',
+    '',
+  ),
   's3.acl.canned': setting.string(
     'The canned ACL for new objects, such as `bucket-owner-full-control`.',
     '',

@@ -64,7 +64,7 @@ interface Progress {
 
 export const s3Source = sourceConnector({
   name: 'odradek.S3SourceConnector',
-  summary: 'Writes the values that the S3 sink has stored to topics again.',
+  summary: 'Reads the record values that the S3 sink has stored, and writes them back to topics.',
   settings,
   supportsExactlyOnce: true,
   otherSettings: [],

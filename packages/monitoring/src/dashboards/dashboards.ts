@@ -23,7 +23,7 @@ const cluster: Dashboard = {
     ['Brokers down', 'faults', `max(${CONTROLLER}_fencedbrokercount{JOB})`],
     ['Active controllers', 'short', `sum(${CONTROLLER}_activecontrollercount{JOB})`],
     ['Offline partitions', 'faults', `max(${CONTROLLER}_offlinepartitionscount{JOB})`],
-    ['Below min. in sync', 'faults', `sum(${REPLICAS}_underminisrpartitioncount{JOB})`],
+    ['Partitions under min ISR', 'faults', `sum(${REPLICAS}_underminisrpartitioncount{JOB})`],
     ['Under-replicated', 'faults', `sum(${REPLICAS}_underreplicatedpartitions{JOB})`],
   ],
   charts: [
@@ -40,7 +40,7 @@ const cluster: Dashboard = {
       max('instance', 'kafka_server_raftmetrics_commit_latency_avg'),
     ],
     [
-      'Thread busy',
+      'Request thread utilization',
       'percentunit',
       `1 - ${max('instance', 'kafka_server_kafkarequesthandlerpool_requesthandleravgidle_percent')}`,
     ],
@@ -88,7 +88,7 @@ const groups: Dashboard = {
     ['Groups', 'short', 'count(kafka_consumergroup_members{CHOSEN})'],
     ['Members', 'short', 'sum(kafka_consumergroup_members{CHOSEN})'],
     ['Lag in records', 'short', 'sum(kafka_consumergroup_lag_sum{CHOSEN})'],
-    ['Longest wait', 's', 'max(kafka_consumergroup_group_lag_seconds{CHOSEN})'],
+    ['Highest lag in seconds', 's', 'max(kafka_consumergroup_group_lag_seconds{CHOSEN})'],
   ],
   charts: [
     ['Lag in records', 'short', top(sum('consumergroup, topic', 'kafka_consumergroup_lag_sum'))],
@@ -132,12 +132,12 @@ const clients: Dashboard = {
     ['Connections', 'short', sum('instance, listener', `${SOCKETS}_connection_count`)],
     ['Throttle time per second', 'ms', rate('instance', `${REQUESTS}_throttletimems_sum`)],
     [
-      'Records sent, as producers report',
+      'Records sent, as reported by producers',
       'cps',
       top(rate('client_id', 'kafka_client_producer_record_send_total')),
     ],
     [
-      'Records read, as consumers report',
+      'Records read, as reported by consumers',
       'cps',
       top(rate('client_id', 'kafka_client_consumer_fetch_manager_records_consumed_total')),
     ],
@@ -214,7 +214,7 @@ const views: Dashboard = {
   charts: [
     ['Lag', 'short', top(max('view', 'odradek_sql_view_lag'))],
     ['Lag between stages', 'short', top(max('view', 'odradek_sql_view_internal_lag'))],
-    ['State', 'bytes', top(max('view', 'odradek_sql_view_state_bytes'))],
+    ['State size', 'bytes', top(max('view', 'odradek_sql_view_state_bytes'))],
     [
       'Age of the watermark',
       's',

@@ -12,7 +12,7 @@ const bytesPerSecond = setting.parsed((text) => {
 }, 'LONG');
 
 export const linkSettings = {
-  'bootstrap.servers': setting.string('Brokers of the source, as `HOST:PORT,…`.'),
+  'bootstrap.servers': setting.string('The brokers of the source cluster, as `HOST:PORT,…`.'),
   'topics.include': patterns(
     'Regular expressions for the topics to copy. The topics of a registry, of Connect workers and of SQL views are only copied if they are named exactly.',
     '.*',
@@ -35,7 +35,7 @@ export const linkSettings = {
     'The ACLs that are not copied. A deny ACL is excluded only by a pattern that would not also match the corresponding allow ACL, such as `.*;deny;User:ann`.',
     '',
   ),
-  'schema.registry.url': setting.string("The source's schema registry.", null),
+  'schema.registry.url': setting.string("The URL of the source cluster's schema registry.", null),
   'subjects.include': patterns(
     'The subjects whose schemas are copied. If this is empty, no schemas are copied.',
     '.*',

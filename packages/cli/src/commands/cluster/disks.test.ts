@@ -128,6 +128,6 @@ test('nothing goes to a broker without room, and the doctor says what is missing
 
   await nodes.stopNode(2);
   await eventually(async () =>
-    assert.match((await nodes.run('doctor --watch 0')).out, /do not fit on the others/),
+    assert.match((await nodes.run('doctor --watch 0')).out, /have no room for its replicas/),
   );
 });

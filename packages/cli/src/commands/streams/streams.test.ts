@@ -75,7 +75,7 @@ test('an application is run, inspected, stopped and reset', { timeout: 120_000 }
   assert.match((await odradek('check app.mts', application)).stdout, /store +counts +kept/);
   await stage.run('topics alter in --partitions 2');
   await until('streams describe app', /It cannot run: Existing topic app-counts-/);
-  await until('doctor --watch 0.01', /A Streams application has instances, but processes nothing/);
+  await until('doctor --watch 0.01', /has running instances but processes nothing/);
   const refusal = { code: 1, stdout: /misread, refused.*partitions: 1/s };
   await assert.rejects(odradek('check app.mts', application), refusal);
   running.child.kill('SIGTERM');

@@ -215,7 +215,7 @@ test('results that wait in a store are not left behind, dropped or emitted out o
     await assert.rejects(app.create(final(100_000, 'two')).run(), /would never be emitted/);
     await app.write('in', 'a=y');
     await app.runThrough(final(50_000), { acceptedLosses: ['one-store'] });
-    await assert.rejects(app.create(final(50_000, 'one')).run(), /out of date/);
+    await assert.rejects(app.create(final(50_000, 'one')).run(), /outdated results/);
   }));
 
 test('a store that stops emitting on close is refused', () =>
@@ -232,7 +232,7 @@ test('a store that stops emitting on close is refused', () =>
     await app.runThrough(emitting('on-window-close'));
     await assert.rejects(
       app.create(emitting('on-window-update')).run(),
-      /no longer emits on close/,
+      /no longer emits a result when a window closes/,
     );
   }));
 
@@ -293,7 +293,7 @@ test('the check says that another window of a join may give a record a second re
     await app.write('in', 'a=x');
     await app.runThrough(joined(0));
     const changes = await app.create(joined(5000)).check();
-    assert.match(changes.map(({ detail }) => detail).join(), /has emitted as unmatched/);
+    assert.match(changes.map(({ detail }) => detail).join(), /has already emitted as unmatched/);
   }));
 
 test('a missing topic of a global table is named by the check, and at the start', () =>
@@ -330,7 +330,7 @@ test('a repartition that is removed is refused while it may feed a store through
     const changes = await app.create(version(false, false)).check();
     assert.match(
       changes.map(({ detail }) => detail).join(),
-      /wait in it at the takeover are not processed/,
+      /when the new version takes over are not processed/,
     );
   }));
 
@@ -370,7 +370,7 @@ test("the manual's steps for more partitions keep a join with a table at the str
     await app.write('other', 'a=X@1000');
     await app.runThrough(joined(false), options);
     const [owners] = await app.create(joined(true)).check();
-    assert.match(owners?.detail ?? '', /a backlog is joined with later rows/);
+    assert.match(owners?.detail ?? '', /is joined with later versions/);
     await app.write('in', 'a=1@2000 a=2@4000');
     await app.write('other', 'a=Y@3000 a=Z@5000');
     await using _streams = await app.start(joined(true, { historyMs: 60_000 }), options);

@@ -25,6 +25,6 @@ for (const [what, first, isNoted] of [
       const changes = await app
         .create(joining((stream) => rekeyed(stream.filter(() => true))))
         .check();
-      assert.equal(/now comes through a repartition/.test(JSON.stringify(changes)), isNoted);
+      assert.equal(/now passes through a repartition/.test(JSON.stringify(changes)), isNoted);
     }));
 }

@@ -120,7 +120,7 @@ test('emitting on close is refused behind a suppress, which has emitted those wi
         .toStream()
         .to('out');
   return refusalsAfter(finals('on-window-update'), [
-    [finals('on-window-close'), /would come twice/],
+    [finals('on-window-close'), /would be emitted twice/],
   ]);
 });
 

@@ -151,7 +151,7 @@ test('nor are those in front of a suppress, and a new store there is warned of',
     await app.write('in', 'a=x@1');
     await app.runThrough(suppressed('first'));
     const changes = await app.create(suppressed('second')).check();
-    assert.match(`${changes.find(({ name }) => name === 'second')?.detail}`, /come out again/);
+    assert.match(`${changes.find(({ name }) => name === 'second')?.detail}`, /to be emitted again/);
     await app.runThrough(suppressed('second'));
     assert.ok((await outcomesOf(app.create(suppressed('first')))).includes('first kept'));
     await app.write('in', 'a=x@2');

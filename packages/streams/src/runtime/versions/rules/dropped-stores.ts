@@ -13,14 +13,14 @@ import {
   spanOf,
 } from './stores.ts';
 
-const WOULD_BE_EMPTY = 'It has no changelog, and would start empty.';
+const WOULD_BE_EMPTY = 'The store has no changelog, and would start empty.';
 
 export const DROPPED_STORE_RULES: readonly Rule[] = [
   refusal('orphaned', {
     id: 'store.name-shifted',
     change: 'A store with a generated name is removed, and a store of the same kind is added.',
     result: 'The store would start empty.',
-    remedy: 'To keep the state, give it the old name.',
+    remedy: 'To keep the state, give the store its old name.',
     on: ['dropped-store', 'dropped-files'],
     applies: (context) => {
       const { old, before, next } = context;
@@ -44,9 +44,10 @@ export const DROPPED_STORE_RULES: readonly Rule[] = [
   refusal('orphaned', {
     id: 'store.buffer-removed',
     change:
-      'The buffer of a `suppress` or a join is removed or renamed, and its output continues. The check does not inspect the contents of the buffer.',
-    result: 'The results that wait in it would never be emitted.',
-    remedy: 'Keep its operator, with the name that it had. If it is empty, accept this rule.',
+      'The buffer of a `suppress` or a join is removed or renamed, while the new version still writes to the same output. The check does not inspect the contents of the buffer.',
+    result: 'The results that are waiting in the buffer would never be emitted.',
+    remedy:
+      "Keep the buffer's operator and its name. If the buffer is empty, list this rule in acceptedLosses.",
     on: ['dropped-store'],
     applies: ({ old, next }) =>
       isBuffer(old) &&
@@ -56,24 +57,24 @@ export const DROPPED_STORE_RULES: readonly Rule[] = [
   refusal('orphaned', {
     id: 'store.changelog-removed',
     change: 'A store gets `isLogged: false`.',
-    result: 'With isLogged: false it would start empty.',
-    remedy: 'Leave that option out.',
+    result: 'With isLogged: false, the store would start empty.',
+    remedy: 'Remove the option isLogged: false.',
     on: ['unlogged-store'],
     applies: ({ old }) => `It is no longer restored from ${old.changelog}.`,
   }),
   note('orphaned', {
     id: 'store.removed',
     change: 'A store is removed.',
-    result: 'Its changelog stays.',
+    result: "The store's changelog topic is not deleted.",
     remedy: 'Delete that topic when you no longer need to roll back.',
     on: ['dropped-store'],
     applies: ({ old }) => `No task uses ${old.changelog} any more.`,
   }),
   note('orphaned', {
     id: 'store.removed-with-results',
-    change: 'The removed store is a buffer or a pattern.',
+    change: 'The store of a buffer or of a pattern is removed.',
     result:
-      'What waits in it is not emitted, and a rollback needs another name for it, or acceptedLosses.',
+      'The results that are waiting in the store are not emitted. To roll back, you must give the store another name or list it in acceptedLosses.',
     on: ['dropped-store'],
     applies: ({ old, next }) =>
       isResizedBuffer(old, next)
@@ -85,7 +86,7 @@ export const DROPPED_STORE_RULES: readonly Rule[] = [
     change:
       'The subtopology of a store with `isLogged: false` gets a different number, for example because a new input is added before it.',
     result: WOULD_BE_EMPTY,
-    remedy: 'Keep the order of the inputs, and add new ones after it.',
+    remedy: 'Keep the order of the inputs, and add new inputs after the store.',
     on: ['continued-files'],
     applies: ({ old, store }) =>
       old.subtopology !== store.subtopology &&
@@ -93,9 +94,9 @@ export const DROPPED_STORE_RULES: readonly Rule[] = [
   }),
   refusal('rebuilt', {
     id: 'files.retention-changed',
-    change: 'A store with `isLogged: false` gets another retention or history.',
+    change: 'The retention or history of a store with `isLogged: false` changes.',
     result: WOULD_BE_EMPTY,
-    remedy: 'Keep its retention and history.',
+    remedy: "Keep the store's retention and history unchanged.",
     on: ['continued-files'],
     applies: ({ old, store }) =>
       old.retentionMs !== store.retentionMs || old.historyMs !== store.historyMs,
@@ -103,7 +104,8 @@ export const DROPPED_STORE_RULES: readonly Rule[] = [
   refusal('orphaned', {
     id: 'files.changelog-added',
     change: 'A store with `isLogged: false` gets a changelog.',
-    result: 'Its new changelog lacks what its files have, so it would start empty.',
+    result:
+      "The new changelog does not contain the data in the store's local files, so the store would start empty.",
     remedy: 'Keep isLogged: false.',
     on: ['dropped-files'],
     applies: ({ name, next }) => next.stores.some((each) => each.name === name),
@@ -111,7 +113,8 @@ export const DROPPED_STORE_RULES: readonly Rule[] = [
   note('orphaned', {
     id: 'files.removed',
     change: 'A store with `isLogged: false` is removed.',
-    result: 'After a rollback, its files would lack the records in between.',
+    result:
+      "After a rollback, the store's local files would lack the records that were processed while the store was removed.",
     on: ['dropped-files'],
     applies: ({ name, next }) => next.stores.every((each) => each.name !== name),
   }),

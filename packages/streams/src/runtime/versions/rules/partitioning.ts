@@ -8,16 +8,16 @@ import { isOfKind, LOGGED, WITH_STATE } from './stores.ts';
 
 const REPARTITIONS = ['new-repartition', 'continued-repartition'] as const;
 const JOINABLE = [...REPARTITIONS, 'new-input', 'continued-input'] as const;
-const KEYS_MOVE = 'Keys would be taken away from their state.';
+const KEYS_MOVE = 'Keys would move to other partitions, away from their state.';
 const SPLIT = {
-  result: 'A key that is in several inputs gets separate state for each.',
+  result: 'A key that occurs in several inputs gets separate state for each input.',
   remedy:
-    'Put a repartition after one of them: after an input that has grown, with its former number, so that existing state stays where it is.',
+    'Put a repartition after one of the inputs. If an input has gained partitions, repartition that input to its former number of partitions, so that existing state stays where it is.',
 };
 const MISFIT = {
   result: 'With different numbers of partitions, no task would run.',
   remedy:
-    'Put repartition({ name: …, partitions: … }) after the input that is new or has grown, with the number of the others.',
+    'Put repartition({ name: …, partitions: … }) after the input that is new or has gained partitions, and give it the same number of partitions as the other inputs.',
 };
 
 export const UNEQUAL_INPUTS: Rule = note('kept', {
@@ -32,9 +32,10 @@ export const UNEQUAL_INPUTS: Rule = note('kept', {
 export const PARTITIONING_RULES: readonly Rule[] = [
   refusal('misread', {
     id: 'partitions.count-changed',
-    change: 'The input of a store or of a repartition topic has another number of partitions.',
+    change: 'The number of partitions changes in the input of a store or of a repartition topic.',
     result: KEYS_MOVE,
-    remedy: 'Put a repartition with the former number in front of it.',
+    remedy:
+      'Put a repartition with the former number of partitions in front of the store or topic.',
     on: [...LOGGED, ...REPARTITIONS],
     applies: (context) => {
       const { sizes, needed } = context.facts;
@@ -68,7 +69,7 @@ export const PARTITIONING_RULES: readonly Rule[] = [
   refusal('misread', {
     id: 'partitions.join-broken',
     change:
-      'The inputs of a join have different numbers of partitions, while the previous version works.',
+      'The inputs of a join have different numbers of partitions in the new version, while the previous version is able to run.',
     ...MISFIT,
     on: JOINABLE,
     applies: (context) => lastVersionWorks(context) && misfit(context),
@@ -76,7 +77,7 @@ export const PARTITIONING_RULES: readonly Rule[] = [
   note('missing', {
     id: 'partitions.join-waits',
     change:
-      'The inputs of a join have different numbers of partitions, and no working version would be stopped. The new version waits.',
+      'The inputs of a join have different numbers of partitions, and there is no working version that the new version would stop. The new version waits.',
     ...MISFIT,
     on: JOINABLE,
     applies: (context) => !lastVersionWorks(context) && misfit(context),
@@ -84,10 +85,10 @@ export const PARTITIONING_RULES: readonly Rule[] = [
   refusal('misread', {
     id: 'partitions.hash-differs',
     change:
-      "A repartition is added in front of a store, and the input's last keys were placed by another hash.",
+      "A repartition is added in front of a store, and the producers of the input's latest records chose partitions with a different hash than the repartition uses.",
     result: KEYS_MOVE,
     remedy:
-      "Give the repartition the producers' hash as its option partitioner: by default librdkafka has crc32 of the key's bytes, modulo the number of partitions.",
+      "Set the repartition's option partitioner to the hash that the producers use. By default, librdkafka uses crc32 of the key's bytes, modulo the number of partitions.",
     on: WITH_STATE,
     applies: ({ store, before, next, facts }) => {
       const added = addedRepartitionOf(store, before, next);
@@ -98,7 +99,7 @@ export const PARTITIONING_RULES: readonly Rule[] = [
   refusal('misread', {
     id: 'partitions.key-schema-differs',
     change:
-      "A repartition is added in front of a store, and the input's last keys have another schema id.",
+      "A repartition is added in front of a store, and the keys of the input's latest records have a different schema id than the repartition would write.",
     result: KEYS_MOVE,
     remedy: 'Give the repartition a key serde with neither schema nor version.',
     on: WITH_STATE,
@@ -112,7 +113,8 @@ export const PARTITIONING_RULES: readonly Rule[] = [
   }),
   refusal('misread', {
     id: 'partitions.repartition-removed',
-    change: 'A repartition that has moved keys is removed in front of a store.',
+    change:
+      'A repartition in front of a store is removed, and that repartition had moved keys to other partitions.',
     result: KEYS_MOVE,
     remedy: 'Keep the repartition.',
     on: WITH_STATE,
@@ -130,7 +132,8 @@ export const PARTITIONING_RULES: readonly Rule[] = [
   refusal('misread', {
     id: 'partitions.partitioner-changed',
     change: 'A repartition in front of a store gains or loses a `partitioner`.',
-    result: 'Keys would be taken away from their state, unless it chooses the same partitions.',
+    result:
+      'Keys would move away from their state, unless the repartition still chooses the same partitions.',
     remedy: 'Keep the repartition as it was, or give the store another name.',
     on: WITH_STATE,
     applies: ({ store, before, next, facts }) => {
@@ -154,15 +157,15 @@ export const PARTITIONING_RULES: readonly Rule[] = [
     id: 'partitions.partitioner-unchecked',
     change: 'A repartition with a `partitioner` is added in front of a store.',
     result:
-      "The partitioner must choose the partitions that the input's producers chose. That is not checked.",
+      "The partitioner must choose the same partitions as the input's producers did. The check cannot verify this.",
     on: ['continued-store'],
     applies: ({ store, before, next }) => addedRepartitionOf(store, before, next)?.hasPartitioner,
   }),
   note('kept', {
     id: 'partitions.pattern-reordered',
-    change: 'A repartition is added in front of a pattern.',
+    change: 'A repartition is added in front of an operator that matches a pattern of events.',
     result:
-      'If its input gets more partitions than the repartition, events come out of order, and those after its graceMs are dropped as late.',
+      "If the input gets more partitions than the repartition has, events arrive out of order, and events that arrive after the pattern's graceMs are dropped as late.",
     on: ['continued-store'],
     applies: ({ store, before, next }) =>
       isOfKind(store, 'pattern') && addedRepartitionOf(store, before, next) !== undefined,
@@ -170,8 +173,9 @@ export const PARTITIONING_RULES: readonly Rule[] = [
   note('kept', {
     id: 'partitions.table-delayed',
     change: 'A repartition is added in front of a joined table.',
-    result: 'Its rows now come later, and a backlog of the stream may be joined with older ones.',
-    remedy: 'Give it historyMs, and the join a graceMs as long as that backlog.',
+    result:
+      "The table's rows now arrive later, so a backlog of stream records may be joined with older versions of the rows.",
+    remedy: 'Give the table a historyMs, and give the join a graceMs as long as that backlog.',
     on: ['continued-store'],
     applies: ({ store, before, next }) =>
       isOfKind(store, 'table') &&
@@ -184,7 +188,7 @@ export const PARTITIONING_RULES: readonly Rule[] = [
     change:
       'A repartition is added in front of a stream that is joined with a table without history.',
     result:
-      'A stream that is joined with the table now comes through a repartition, so a backlog is joined with later rows.',
+      "A stream that is joined with the table now passes through a repartition, so a backlog of stream records is joined with later versions of the table's rows.",
     remedy: 'Give the table a historyMs as long as any backlog.',
     on: ['continued-store'],
     applies: ({ store, before, next }) =>

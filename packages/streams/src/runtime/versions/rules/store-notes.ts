@@ -18,7 +18,7 @@ export const OFFSETS_MISSING: Rule = note('repeated', {
   id: 'store.offsets-missing',
   change: "A store has state, but the group's offsets were deleted or have expired.",
   result:
-    'The group has no offsets, so records that the store has already would count again, unless the input was recreated without them.',
+    'The group has no offsets, so records that the store has already processed would be counted again, unless the input topic was recreated without those records.',
   remedy: 'To start over, reset the application.',
   on: ['continued-store'],
   applies: ({ store, facts }) =>
@@ -29,40 +29,41 @@ export const STORE_NOTES: readonly Rule[] = [
   OFFSETS_MISSING,
   note('new', {
     id: 'store.added',
-    change: 'A store is added to an application that has run.',
+    change: 'A store is added to an application that has already committed offsets.',
     result: 'It gets only the records after the committed offsets.',
     on: ['new-store'],
     applies: ({ facts }) => facts.hasOffsets,
   }),
   note('new', {
     id: 'store.added-final-windows',
-    change: 'The added store has windows with final results.',
+    change: 'A store is added whose windows emit only final results.',
     result:
-      'Windows that are open now get partial final results, and a late record can make a closed one come out again.',
+      'The final results of windows that are open now will be incomplete, and a late record can cause a closed window to be emitted again.',
     on: ['new-store'],
     applies: ({ store, next, facts }) => facts.hasOffsets && hasFinalResults(store, next),
   }),
   note('new', {
     id: 'store.added-suppress',
-    change: 'The added store is the buffer of a `suppress`.',
+    change: 'The buffer of a `suppress` is added.',
     result: 'An open window that gets no further record has no final result.',
     on: ['new-store'],
     applies: ({ store, facts }) => facts.hasOffsets && isOfKind(store, 'suppress-buffer'),
   }),
   note('new', {
     id: 'store.added-totals',
-    change: 'The added store is the aggregate of a table.',
+    change: 'A store that holds the aggregate of a table is added.',
     result:
-      'If its table has rows already, it will subtract values that it has never added, and its totals stay wrong.',
+      'If the table already has rows, the aggregation will subtract values that it has never added, and its totals stay wrong.',
     remedy: RECOMPUTE,
     on: ['new-store'],
     applies: ({ store, facts }) => facts.hasOffsets && store.origin?.type === 'totals',
   }),
   note('resumed', {
     id: 'store.resumed',
-    change: 'A store is added again after a version without that store has committed offsets.',
-    result: 'It has the state of an earlier version.',
-    remedy: 'To start empty, give it another name.',
+    change:
+      'A store is added again, and a version without that store has committed offsets in the meantime.',
+    result: 'The store has the state of an earlier version.',
+    remedy: 'To start with an empty store, give the store another name.',
     on: ['resumed-store'],
     applies: (context) => {
       const missed = missedInputs(context.store, context);
@@ -73,22 +74,24 @@ export const STORE_NOTES: readonly Rule[] = [
   }),
   note('kept', {
     id: 'store.returned',
-    change: 'A store is added again before a version without that store has committed any offsets.',
-    result: 'The version without it has committed nothing, so it has missed no records.',
+    change:
+      'A store is added again, and the version without that store has not committed any offsets.',
+    result:
+      'The version without the store has committed no offsets, so the store has missed no records.',
     on: ['continued-store'],
     applies: ({ old }) => old.isRetired,
   }),
   note('rebuilt', {
     id: 'store.restored-from-input',
     change: 'A table begins to be restored from its input, as with `optimize`.',
-    result: 'It cannot get a changelog of its own later without a reset.',
+    result: 'To give the table a changelog of its own later, you must reset the application.',
     on: ['input-store'],
     applies: ({ old, store }) => old?.name !== store.name && `It is read from ${store.changelog}.`,
   }),
   note('rebuilt', {
     id: 'store.input-recreated',
     change: 'The input that a table is restored from was recreated.',
-    result: 'The table has only the rows that are there now.',
+    result: 'The table contains only the rows that are in the recreated topic.',
     on: ['input-store'],
     applies: ({ old, store }) =>
       hasRecreatedInput(old, store) &&
@@ -97,16 +100,16 @@ export const STORE_NOTES: readonly Rule[] = [
   note('rebuilt', {
     id: 'store.retention-changed',
     change:
-      "A store gets another grace period or retention. The instance extends the changelog's retention if needed.",
-    result: 'Its retention has changed, so it is restored from its changelog.',
+      "The grace period or retention of a store changes. The instance extends the changelog's retention if needed.",
+    result: "The store's retention has changed, so the store is restored from its changelog.",
     on: ['continued-store'],
     applies: (context) => hasOtherRetention(context) && historyChange(context).type === 'none',
   }),
   note('rebuilt', {
     id: 'store.join-window-changed',
-    change: 'A join of streams gets another window or grace period.',
+    change: 'The window or grace period of a join of streams changes.',
     result:
-      'With a longer window or grace period, a record that a left or outer join has emitted as unmatched can still get a partner.',
+      'With a longer window or grace period, a record that a left or outer join has already emitted as unmatched can still be matched.',
     on: ['continued-store'],
     applies: (context) => hasOtherRetention(context) && isOfKind(context.store, 'join-windows'),
   }),
@@ -116,19 +119,19 @@ export const STORE_NOTES: readonly Rule[] = [
         'removed',
         'removed',
         'A table loses its history.',
-        'Without history, the last record of a key counts, and not the newest.',
+        "Without history, a key's row comes from its last record in the topic, and not from its record with the newest timestamp.",
       ],
       [
         'longer',
         'extended',
         'A table gets a longer history.',
-        'It is restored with a longer history, and may take rows that were too late.',
+        'The table is restored with a longer history, and may accept rows that it previously dropped as too late.',
       ],
       [
         'keeps-rows',
         'limited',
-        'A table without backdated rows gets a history, or a shorter one.',
-        'It keeps all its rows. From now on it drops each row whose timestamp is more than historyMs behind an earlier record of its partition.',
+        'A table without backdated rows gets a history (`historyMs`) or a shorter history.',
+        'The table keeps all its rows. From now on it drops each row whose timestamp is more than historyMs behind an earlier record of its partition.',
       ],
     ] as const
   ).map(([type, name, change, result]) =>
@@ -142,8 +145,9 @@ export const STORE_NOTES: readonly Rule[] = [
   ),
   note('kept', {
     id: 'store.emit-on-close-added',
-    change: 'A store begins to emit on close.',
-    result: 'It now emits on close, also the closed windows that it still has.',
+    change: 'A store begins to emit its results when their windows close.',
+    result:
+      'The store now emits a result when a window closes, and also emits the closed windows that it still contains.',
     on: ['continued-store'],
     applies: ({ old, store, before }) =>
       beginsToEmitOnClose(old, store) && !wasSuppressed(old, before),
@@ -153,8 +157,8 @@ export const STORE_NOTES: readonly Rule[] = [
     id: 'store.aggregated-schema-changed',
     change: 'A table that is aggregated is read with another `schema` or `version`.',
     result:
-      'Old rows get its defaults. If that changes their group or their amount, they are subtracted wrongly, and the totals stay wrong.',
-    remedy: 'In that case, compute them again under another applicationId.',
+      "Old rows are read with the new schema's default values. If that changes a row's group or its aggregated value, the row is subtracted wrongly, and the totals stay wrong.",
+    remedy: 'In that case, compute the totals again under another applicationId.',
     on: ['continued-store'],
     applies: ({ store, before, next }) => {
       const changed = before.stores.find(
@@ -170,7 +174,8 @@ export const STORE_NOTES: readonly Rule[] = [
     id: 'store.table-input-changed',
     change: 'An input of a table is removed, or is replaced by a different input.',
     result: 'The rows from the former input stay in the table.',
-    remedy: 'If they are not wanted, give it another name, and reset the offsets of its input.',
+    remedy:
+      "If you do not want those rows, give the table's store another name, and reset the offsets of its input.",
     on: ['continued-store'],
     applies: ({ old, store, before, next }) => {
       const [had, has] = [feedingInputs(old, before), feedingInputs(store, next)];

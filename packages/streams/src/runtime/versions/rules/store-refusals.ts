@@ -30,8 +30,8 @@ export const STORE_REFUSALS: readonly Rule[] = [
   refusal('misread', {
     id: 'store.kind-changed',
     change:
-      'A store keeps its name, and gets another kind, window size or time zone, or its pattern gets other steps.',
-    result: 'Its entries would mean something else.',
+      'A store keeps its name, but its kind, its window size, its time zone or the steps of its pattern change.',
+    result: "The new version would misinterpret the store's entries.",
     remedy: RENAME,
     on: [...WITH_STATE, 'continued-files'],
     applies: ({ old: { kind: had }, store: { kind } }) =>
@@ -42,8 +42,9 @@ export const STORE_REFUSALS: readonly Rule[] = [
   }),
   refusal('misread', {
     id: 'store.key-windows-changed',
-    change: 'The windows in the keys of a store, such as that of a `suppress`, get another size.',
-    result: 'Its windows would get wrong ends.',
+    change:
+      'The window size changes in a store whose keys contain windows, such as the store of a `suppress`.',
+    result: 'The stored windows would be read with wrong end times.',
     remedy: RENAME,
     on: WITH_STATE,
     applies: ({ old, store }) =>
@@ -52,8 +53,9 @@ export const STORE_REFUSALS: readonly Rule[] = [
   }),
   refusal('misread', {
     id: 'store.key-serde-changed',
-    change: 'The key serde is of another kind, or has another Protobuf `message`.',
-    result: 'All keys would be new ones.',
+    change:
+      "A store's key serde changes to a different format, or to a different Protobuf `message`.",
+    result: 'No new key would match a stored key.',
     remedy: 'Keep the key serde, or give the store another name.',
     on: WITH_STATE,
     applies: ({ old, store }) => {
@@ -67,10 +69,10 @@ export const STORE_REFUSALS: readonly Rule[] = [
   }),
   refusal('misread', {
     id: 'store.key-schema-changed',
-    change: 'The key serde has another schema.',
-    result: "A schema's id is part of the key, so all keys would be new ones.",
+    change: "The schema of a store's key serde changes.",
+    result: 'The schema id is part of the serialized key, so no new key would match a stored key.',
     remedy:
-      "Keep that schema, give the key serde neither schema nor version, or give the store another name. If the schema was permanently deleted, import it with its id, and register it under the changelog's key subject again.",
+      "Keep the previous schema, or give the key serde neither schema nor version, or give the store another name. If the schema was permanently deleted, import it with its id, and register it under the changelog's key subject again.",
     on: WITH_STATE,
     applies: ({ store: { changelog }, before, next, facts }) => {
       const [had, id] = [before.keyIds?.[changelog], next.keyIds?.[changelog]];
@@ -84,8 +86,9 @@ export const STORE_REFUSALS: readonly Rule[] = [
   }),
   refusal('misread', {
     id: 'store.value-serde-changed',
-    change: 'The value serde is of another kind. Text and JSON count as the same.',
-    result: 'Its values would be wrong or unreadable.',
+    change:
+      "A store's value serde changes to a different format. Text and JSON count as the same format.",
+    result: "The store's values would be wrong or unreadable.",
     remedy: 'Keep the value serde, or give the store another name.',
     on: WITH_STATE,
     applies: ({ old: { valueFormat: had }, store: { valueFormat: has } }) => {
@@ -102,10 +105,10 @@ export const STORE_REFUSALS: readonly Rule[] = [
   refusal('misread', {
     id: 'store.values-unreadable',
     change:
-      "A registry's serde gets a `schema` or `version` that cannot read one of the store's last values.",
+      "A serde that uses the schema registry gets a `schema` or `version` that cannot read one of the store's latest values.",
     result: 'An instance that needs such a value would stop.',
     remedy:
-      'Give this version the schema of the last one. Or give the store another name, which loses its state.',
+      'Give the serde the schema that the previous version used. Alternatively, give the store another name, which loses its state.',
     on: WITH_STATE,
     applies: ({ store, facts }) => {
       const reason = facts.unreadable.get(store.changelog);
@@ -115,8 +118,8 @@ export const STORE_REFUSALS: readonly Rule[] = [
   refusal('misread', {
     id: 'store.schema-missing',
     change:
-      'The registry has no schema, or another one, under the id that the values were last written with.',
-    result: 'Its values would be wrong or unreadable.',
+      "A store's values were last written with a schema id for which the registry now has no schema, or a different schema.",
+    result: "The store's values would be wrong or unreadable.",
     remedy:
       "Check the registry's address. If the schema was permanently deleted, import it with its id under a new subject, or reset the application.",
     on: WITH_STATE,
@@ -145,7 +148,7 @@ export const STORE_REFUSALS: readonly Rule[] = [
   refusal('misread', {
     id: 'store.join-sides-swapped',
     change: 'The two inputs of a join of streams are swapped.',
-    result: 'Records would be joined with their own side.',
+    result: 'New records would be joined with stored records from the same side of the join.',
     remedy: 'Keep the sides of the join in their order, or give its store another name.',
     on: WITH_STATE,
     applies: ({ old, store, before, next }) => {
@@ -165,8 +168,8 @@ export const STORE_REFUSALS: readonly Rule[] = [
   refusal('misread', {
     id: 'store.suppress-changed',
     change: 'A `suppress` changes between `forMs` and `until`.',
-    result: 'Its updates would come out at the wrong time, or twice.',
-    remedy: 'Keep that option.',
+    result: 'The buffered updates would be emitted at the wrong time, or twice.',
+    remedy: 'Keep the option that the suppress had before.',
     on: WITH_STATE,
     applies: ({ old, store }) => {
       const texts = changedOrigin('suppress', old, store);
@@ -176,7 +179,7 @@ export const STORE_REFUSALS: readonly Rule[] = [
   refusal('misread', {
     id: 'store.aggregated-table-changed',
     change:
-      'A table that is aggregated gets other operators, stores or `historyMs` in front of the aggregation.',
+      'The operators, stores or `historyMs` of a table change in front of an aggregation of that table.',
     result: 'The totals would stay wrong.',
     remedy:
       'Keep those operators and stores, or compute the totals again under another applicationId.',
@@ -191,10 +194,11 @@ export const STORE_REFUSALS: readonly Rule[] = [
   }),
   refusal('misread', {
     id: 'store.aggregated-table-emptied',
-    change: 'A table that is aggregated loses its changelog, by `isLogged` or `optimize`.',
+    change:
+      'A table that is aggregated loses its changelog, because `isLogged` or `optimize` has changed.',
     result: 'The rows of that table would never be subtracted.',
     remedy:
-      'Keep its options isLogged and optimize, or compute the totals again under another applicationId.',
+      "Keep the table's options isLogged and optimize unchanged, or compute the totals again under another applicationId.",
     on: WITH_STATE,
     applies: ({ old, store, before, next }) => {
       const emptied = before.stores.find(({ name, changelog, isRetired }) => {
@@ -212,8 +216,9 @@ export const STORE_REFUSALS: readonly Rule[] = [
   refusal('lost', {
     id: 'store.changelog-deleted',
     change: 'The changelog of a store was deleted.',
-    result: 'The store would go on with part of its state, or none. A pattern may fail to restore.',
-    remedy: 'To compute it again, reset the application.',
+    result:
+      'The store would continue with part of its state, or with no state. The store of a pattern may fail to restore.',
+    remedy: 'To compute the state again, reset the application.',
     on: ['deleted-store'],
     applies: ({ store }) => `Its changelog ${store.changelog} was deleted.`,
   }),
@@ -221,7 +226,7 @@ export const STORE_REFUSALS: readonly Rule[] = [
     id: 'store.aggregated-input-recreated',
     change: 'The input that an aggregated table is restored from was recreated.',
     result: 'The totals would stay wrong.',
-    remedy: 'To compute them again, reset the application.',
+    remedy: 'To compute the results again, reset the application.',
     on: ['input-store'],
     applies: ({ old, store, before, next, facts }) => {
       // After a reset, the totals start again too.
@@ -242,9 +247,9 @@ export const STORE_REFUSALS: readonly Rule[] = [
     id: 'store.changelog-incomplete',
     change:
       'A table that was restored from its input, as with `optimize`, gets a changelog of its own.',
-    result: 'That changelog lacks the rows from before the committed offsets.',
+    result: 'The new changelog lacks the rows that were read before the committed offsets.',
     remedy:
-      'Keep it a table of that topic, with the same option optimize, or reset the application.',
+      'Keep reading that topic as a table, with the option optimize unchanged, or reset the application.',
     on: [...WITH_STATE, 'new-store', 'deleted-store'],
     applies: ({ name, before, facts }) => {
       const source = before.stores.find(
@@ -260,10 +265,11 @@ export const STORE_REFUSALS: readonly Rule[] = [
   refusal('rebuilt', {
     id: 'store.history-drops-rows',
     change:
-      'A table that has backdated rows gets a history, or a shorter history. The check does not search for such rows in an input, or in a changelog of more than 5 million offsets.',
+      'A table gets a history (`historyMs`) or a shorter history, and has backdated rows, whose timestamps are further behind an earlier record than that history covers. The check does not search for such rows in an input topic, or in a changelog of more than 5 million offsets.',
     result:
       'The table would drop each row whose timestamp is more than historyMs behind an earlier record of its partition.',
-    remedy: 'Give it a historyMs that covers such rows. If there are none, accept this rule.',
+    remedy:
+      'Give the table a historyMs that covers such rows. If there are no such rows, list this rule in acceptedLosses.',
     on: LOGGED,
     applies: (context) => {
       const change = historyChange(context);
@@ -275,9 +281,10 @@ export const STORE_REFUSALS: readonly Rule[] = [
   }),
   refusal('rebuilt', {
     id: 'store.retention-drops-windows',
-    change: 'A store emits on close, and its retention shrinks by more than a minute.',
-    result: 'It would drop windows before they are emitted.',
-    remedy: 'Keep its retention.',
+    change:
+      'A store emits its results when their windows close, and its retention shrinks by more than a minute.',
+    result: 'The store would drop windows before they are emitted.',
+    remedy: "Keep the store's retention.",
     on: ['continued-store'],
     applies: ({ old, store }) =>
       (old.retentionMs ?? 0) - (store.retentionMs ?? Infinity) > INTERVAL_MS_MIN &&
@@ -285,18 +292,20 @@ export const STORE_REFUSALS: readonly Rule[] = [
   }),
   refusal('orphaned', {
     id: 'store.emit-on-close-removed',
-    change: 'A store stops emitting on close.',
+    change: 'A store stops emitting its results when their windows close.',
     result:
-      'It no longer emits on close, so an open window that gets no further record would never be emitted.',
-    remedy: 'Keep its emit strategy.',
+      'The store no longer emits a result when a window closes, so an open window that gets no further record would never be emitted.',
+    remedy: "Keep the store's emit strategy.",
     on: ['continued-store'],
     applies: ({ old, store }) => emitsOnClose(old) && !emitsOnClose(store),
   }),
   refusal('repeated', {
     id: 'store.final-results-repeated',
-    change: 'A store whose results went through a `suppress` begins to emit on close.',
-    result: 'The final results of the closed windows that it still has would come twice.',
-    remedy: 'Keep its emit strategy.',
+    change:
+      'A store whose results went through a `suppress` begins to emit its results when their windows close.',
+    result:
+      'The final results of the closed windows that are still in the store would be emitted twice.',
+    remedy: "Keep the store's emit strategy.",
     on: ['continued-store'],
     applies: ({ old, store, before }) =>
       beginsToEmitOnClose(old, store) && wasSuppressed(old, before),
@@ -304,8 +313,8 @@ export const STORE_REFUSALS: readonly Rule[] = [
   refusal('resumed', {
     id: 'store.resumed-with-results',
     change:
-      'A pattern, a buffer or windows with final results come back after a version without them.',
-    result: 'The store would emit results of an earlier version, which are out of date.',
+      'The store of a pattern, of a buffer or of windows with final results is added again after a version without that store.',
+    result: 'The store would emit outdated results that an earlier version left in it.',
     remedy: RENAME,
     on: ['resumed-store'],
     applies: ({ old, store, next }) =>
@@ -317,7 +326,7 @@ export const STORE_REFUSALS: readonly Rule[] = [
   refusal('resumed', {
     id: 'store.resumed-after-table-changes',
     change:
-      'The aggregate of a table or a foreign-key join comes back after a version that read the table without it.',
+      'The aggregation of a table, or a foreign-key join, is added again after a version that read the table without that operator.',
     result:
       'Totals would stay wrong, and rows whose foreign key has changed would not follow the other table.',
     remedy: RECOMPUTE,

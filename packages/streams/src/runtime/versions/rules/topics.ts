@@ -7,7 +7,7 @@ export const GLOBAL_INPUT_MISSING: Rule = note('missing', {
   id: 'input.global-missing',
   change: 'The topic of a global store is not found.',
   result:
-    'The topic of a global store does not exist, or may not be described. This version would stop at its start.',
+    'The topic of a global store does not exist, or the application has no permission to describe it. This version would stop during startup.',
   on: ['missing-global-input'],
 });
 
@@ -17,7 +17,7 @@ export const TOPIC_RULES: readonly Rule[] = [
     change:
       'An internal topic has the same name as an internal topic of another application, for example when `ads` has a store `eu-spend` and `ads-eu` has a store `spend`.',
     result: 'The two applications would mix their data.',
-    remedy: 'Give it another name, or use another applicationId.',
+    remedy: 'Give the store or repartition topic another name, or use another applicationId.',
     on: [...LOGGED, 'new-repartition', 'continued-repartition'],
     applies: (context) => {
       const topic = 'store' in context ? context.store.changelog : context.name;
@@ -29,8 +29,8 @@ export const TOPIC_RULES: readonly Rule[] = [
   refusal('lost', {
     id: 'repartition.deleted',
     change: 'A repartition topic was deleted.',
-    result: 'Results may lack the records that waited in it.',
-    remedy: 'To compute them again, reset the application.',
+    result: 'Results may lack the records that were waiting in the deleted topic.',
+    remedy: 'To compute the results again, reset the application.',
     on: ['continued-repartition'],
     applies: ({ name, before, next, facts }) => {
       const id = before.repartitionIds?.[name];
@@ -42,17 +42,20 @@ export const TOPIC_RULES: readonly Rule[] = [
     id: 'repartition.records-needed',
     change:
       'A repartition topic that may have unprocessed records is removed, and the topic either feeds a store that remains or seems to have been renamed.',
-    result: 'The records that wait in it would never be processed.',
-    remedy: 'Keep its name, or stop the running version when it has no lag.',
+    result: 'The records that are waiting in the topic would never be processed.',
+    remedy: "Keep the topic's name, or stop the running version when it has no lag.",
     on: ['dropped-repartition'],
     applies: ({ name, before, next, facts }) =>
       facts.undrained.has(name) && areRecordsNeeded(name, before, next),
   }),
   note('orphaned', {
     id: 'repartition.records-left',
-    change: 'Any other repartition topic that may have unprocessed records is removed.',
-    result: 'Records that wait in it at the takeover are not processed.',
-    remedy: 'If their results are needed, stop the running version when it has no lag.',
+    change:
+      'A repartition topic that may have unprocessed records is removed, and `repartition.records-needed` does not apply.',
+    result:
+      'Records that are still waiting in the topic when the new version takes over are not processed.',
+    remedy:
+      'If you need the results of those records, stop the running version when it has no lag.',
     on: ['dropped-repartition'],
     applies: ({ name, before, next, facts }) =>
       facts.undrained.has(name) && !areRecordsNeeded(name, before, next),
@@ -60,42 +63,43 @@ export const TOPIC_RULES: readonly Rule[] = [
   note('orphaned', {
     id: 'repartition.removed',
     change: 'A repartition topic is removed.',
-    result: 'The topic stays.',
-    remedy: 'Delete it when you no longer need to roll back.',
+    result: 'The topic is not deleted.',
+    remedy: 'Delete the topic when you no longer need to roll back.',
     on: ['dropped-repartition'],
   }),
   note('resumed', {
     id: 'repartition.resumed',
-    change: 'A repartition topic comes back after a version without it.',
+    change: 'A repartition topic is added again after a version without that topic.',
     result:
-      'An earlier version had it. Records that were left in it are processed now, after newer ones.',
+      'An earlier version used this topic. Records that were left in the topic are processed now, after newer records.',
     on: ['new-repartition'],
     applies: ({ name, facts }) => facts.committed.has(name),
   }),
   note('new', {
     id: 'input.added',
     change: 'An input is added.',
-    result: 'It is read as its offsetReset says.',
+    result: 'The input is read from the position that its option offsetReset selects.',
     on: ['new-input'],
     applies: ({ name, facts }) => !facts.committed.has(name),
   }),
   note('resumed', {
     id: 'input.resumed',
-    change: 'An input comes back after a version without it.',
-    result: 'It is read from its committed offsets.',
+    change: 'An input topic is added again after a version without that input.',
+    result: 'The input is read from its committed offsets.',
     on: ['new-input'],
     applies: ({ name, facts }) => facts.committed.has(name),
   }),
   note('orphaned', {
     id: 'input.removed',
     change: 'An input is removed.',
-    result: 'No task reads it any more.',
+    result: 'No task reads the topic any more.',
     on: ['dropped-input'],
   }),
   note('missing', {
     id: 'input.missing',
     change: 'An input is not found.',
-    result: 'The topic does not exist, or may not be described. This version would wait for it.',
+    result:
+      'The topic does not exist, or the application has no permission to describe it. This version would wait for the topic.',
     on: ['missing-input'],
   }),
   GLOBAL_INPUT_MISSING,
