@@ -133,7 +133,7 @@ const run: BenchRun = {
   ...(values.quick ? quick : full),
   ...(values.rounds === undefined ? {} : { rounds: Number(values.rounds) }),
   cases: words,
-  stores: values.store,
+  storedOrigin: extended?.origin,
   say: (line) => console.log(`  ${line}`),
   skip: (what, why) => notMeasured.push(`${what}: ${why}`),
 };

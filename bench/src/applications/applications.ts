@@ -69,7 +69,7 @@ async function toolsFor(run: BenchRun, cases: readonly Case[]): Promise<Tools | 
     rawload: rawload.value,
     floor: await floorProgram(run),
     hasPerf: noPerf === undefined,
-    part: run.stores ? newPartHead({ divisor: run.divisor, rounds: run.rounds }) : undefined,
+    part: run.storedOrigin && newPartHead(run.storedOrigin, run),
   };
 }
 

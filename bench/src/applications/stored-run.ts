@@ -5,7 +5,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Subject } from '../measuring/measurements.ts';
-import { currentOrigin, type Origin } from '../measuring/origin.ts';
+import type { Origin } from '../measuring/origin.ts';
 import type { StepResult } from './load-program.ts';
 import type { Measurement } from './plan.ts';
 
@@ -36,8 +36,11 @@ export type StoredRun = readonly StoredPart[];
 
 const file = join(import.meta.dirname, '../../applications.jsonl');
 
-export function newPartHead(of: { readonly divisor: number; readonly rounds: number }): PartHead {
-  return { ...currentOrigin(), ...of, clustersTakeTurns: true };
+export function newPartHead(
+  origin: Origin,
+  { divisor, rounds }: Pick<PartHead, 'divisor' | 'rounds'>,
+): PartHead {
+  return { ...origin, at: new Date().toISOString(), divisor, rounds, clustersTakeTurns: true };
 }
 
 export function readStoredRun(): StoredRun {

@@ -3,6 +3,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Client } from '@odradek/client';
 import { type BrokerNode, type NodeKind, startNode } from '@odradek/interop';
 import type { Measurements } from './measurements.ts';
+import type { Origin } from './origin.ts';
 
 export interface BenchRun {
   /** The brokers to measure, in this order. */
@@ -14,8 +15,8 @@ export interface BenchRun {
   readonly divisor: number;
   /** The selected cases of a section; empty for all. */
   readonly cases: readonly string[];
-  /** Whether the run is stored. The section "applications" then stores its single steps too. */
-  readonly stores: boolean;
+  /** Set if the figures are stored. The section "applications" then stores its single steps too. */
+  readonly storedOrigin: Origin | undefined;
   say(line: string): void;
   /** Records that something cannot be measured on this machine. */
   skip(what: string, why: string): void;

@@ -1,11 +1,11 @@
 /** When, where and with what code figures were measured. */
-import { execFileSync } from 'node:child_process';
+import { type SpawnSyncReturns, spawnSync } from 'node:child_process';
 import { cpus, platform, totalmem } from 'node:os';
+import { isDeepStrictEqual } from 'node:util';
 import { APACHE_VERSION } from '@odradek/interop';
 
 export interface Origin {
   readonly at: string;
-  /** Ends with `-dirty` if files were changed. */
   readonly commit: string;
   readonly node: string;
   readonly machine: { readonly cpu: string; readonly cores: number; readonly memoryGb: number };
@@ -13,11 +13,13 @@ export interface Origin {
   readonly apacheVersion: string;
 }
 
+const PRODUCT_PATHS = [':/packages', ':/bin', ':/package-lock.json'];
+
 export function currentOrigin(): Origin {
   const processors = cpus();
   return {
     at: new Date().toISOString(),
-    commit: commit(),
+    commit: git('rev-parse', '--short=10', 'HEAD').stdout.trim(),
     node: process.version,
     machine: {
       cpu: processors[0]?.model.trim() ?? 'unknown',
@@ -29,19 +31,17 @@ export function currentOrigin(): Origin {
   };
 }
 
-/** The parts of one run differ only in their time. */
-export function isSameRun(one: Origin, other: Origin): boolean {
-  return JSON.stringify({ ...one, at: '' }) === JSON.stringify({ ...other, at: '' });
+/** Whether further figures belong to a run. The benchmark and the manual may have changed since it began. */
+export function continuesRun(origin: Origin): boolean {
+  const now = { ...currentOrigin(), at: origin.at, commit: origin.commit };
+  return isDeepStrictEqual(now, origin) && hasProductOf(origin.commit);
 }
 
-/** Results that an earlier part has stored do not make it dirty. */
-function commit(): string {
-  const git = (...args: string[]): string =>
-    execFileSync('git', args, { cwd: import.meta.dirname, encoding: 'utf8' }).trim();
-  try {
-    const changed = git('diff', '--name-only', 'HEAD', '--', ':/', ':/!bench/*.jsonl');
-    return git('describe', '--always', '--abbrev=10') + (changed === '' ? '' : '-dirty');
-  } catch {
-    return 'unknown';
-  }
+/** Whether the measured code in the working tree is that of a commit. */
+export function hasProductOf(commit: string): boolean {
+  return git('diff', '--quiet', commit, '--', ...PRODUCT_PATHS).status === 0;
+}
+
+function git(...args: readonly string[]): SpawnSyncReturns<string> {
+  return spawnSync('git', args, { cwd: import.meta.dirname, encoding: 'utf8' });
 }

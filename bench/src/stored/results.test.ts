@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Measurements, type Median } from '../measuring/measurements.ts';
-import { currentOrigin, isSameRun } from '../measuring/origin.ts';
+import { continuesRun, currentOrigin, hasProductOf } from '../measuring/origin.ts';
 import { mediansOf, parseResults, resultsText, withPart } from './results.ts';
 
 function measured(name: string, ...values: number[]): readonly Median[] {
@@ -20,9 +20,9 @@ test('a part that is measured again replaces its own figures, and keeps those of
   assert.deepEqual(mediansOf(again), [...measured('produce', 1, 2, 6), ...measured('start', 0.25)]);
 });
 
-test('figures of another commit or host are not part of the same run', () => {
-  const origin = currentOrigin();
-  assert.ok(isSameRun(origin, { ...origin, at: '2000-01-01T00:00:00Z' }));
-  assert.ok(!isSameRun(origin, { ...origin, commit: 'other' }));
-  assert.ok(!isSameRun(origin, { ...origin, machine: { ...origin.machine, cpu: 'other' } }));
+test('a run goes on at a later time, but not with other code or on another machine', () => {
+  const origin = { ...currentOrigin(), at: '2000-01-01T00:00:00Z' };
+  assert.equal(continuesRun(origin), hasProductOf('HEAD'));
+  assert.ok(!continuesRun({ ...origin, commit: 'ffe6ecd' }));
+  assert.ok(!continuesRun({ ...origin, machine: { ...origin.machine, cpu: 'other' } }));
 });

@@ -2,7 +2,7 @@
 import { spawnSync } from 'node:child_process';
 import { join } from 'node:path';
 import { clearSteps } from '../applications/stored-run.ts';
-import { currentOrigin, isSameRun } from '../measuring/origin.ts';
+import { continuesRun, currentOrigin, hasProductOf } from '../measuring/origin.ts';
 import { type Results, readResults, writeResults } from './results.ts';
 
 /** The arguments of each part. The parts that the README needs are first. */
@@ -34,14 +34,14 @@ const parts: readonly string[] = [
   'links copying',
 ];
 
-/** The stored results, if they are from this commit and machine. Otherwise it begins a new run. */
+/** The stored results, if they are of this code and machine. Otherwise it begins a new run. */
 export function resultsToExtend(): Results {
-  const origin = currentOrigin();
-  if (!/^[\w.-]*[0-9a-f]{10}$/.test(origin.commit))
-    throw new Error('--store records the commit of its figures, so commit all changes first');
   const stored = readResults();
-  if (stored !== undefined && isSameRun(stored.origin, origin)) return stored;
-  console.log('The stored figures are from another commit or machine, so a new run begins.');
+  if (stored !== undefined && continuesRun(stored.origin)) return stored;
+  const origin = currentOrigin();
+  if (!hasProductOf(origin.commit))
+    throw new Error('--store records the commit of its figures, so commit your changes first');
+  console.log('No figures of this code and machine are stored, so a new run begins.');
   const results = { origin, figures: [] };
   writeResults(results);
   clearSteps();
