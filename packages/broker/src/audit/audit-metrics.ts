@@ -18,7 +18,7 @@ export function* auditMetrics(audit: Audit): Generator<MetricFamily> {
   yield {
     name: 'odradek_audit_written_total',
     type: 'counter',
-    help: 'Lines that were written.',
+    help: 'Audit lines that were written.',
     samples: () => each(({ written }) => written),
   };
   yield {
@@ -30,13 +30,13 @@ export function* auditMetrics(audit: Audit): Generator<MetricFamily> {
   yield {
     name: 'odradek_audit_failures_total',
     type: 'counter',
-    help: 'How often lines could not be written, and were kept for another try.',
+    help: 'Failed attempts to write audit lines. The lines are kept for another attempt.',
     samples: () => each(({ failures }) => failures),
   };
   yield {
     name: 'odradek_audit_queued_bytes',
     type: 'gauge',
-    help: 'Bytes of lines that wait to be written.',
+    help: 'Bytes of audit lines that are waiting to be written.',
     samples: () => each(({ queuedBytes }) => queuedBytes),
   };
 }

@@ -133,7 +133,8 @@ export class MetricRegistry {
       };
       yield { ...family, samples };
     }
-    const help = 'Metrics that have more series than metrics.series.max, and lack the others.';
+    const help =
+      'Metrics that have more series than metrics.series.max allows. The series beyond that limit are left out.';
     yield { name: 'odradek_metrics_truncated', type: 'gauge', help, samples: () => truncated };
   }
 

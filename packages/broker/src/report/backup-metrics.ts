@@ -16,7 +16,7 @@ export function* backupMetrics(clock: Clock, groups: GroupCoordinator): Generato
   yield {
     name: 'odradek_backup_max_age_seconds',
     type: 'gauge',
-    help: 'The age at which the next backup is overdue, from `--max-age` of the last one.',
+    help: "The age of the last backup at which the next backup is overdue, as set by the last backup's `--max-age`.",
     samples: () => groups.backupMarks().map(({ ageMsMax }) => ({ value: ageMsMax / 1000 })),
   };
 }

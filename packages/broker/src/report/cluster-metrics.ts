@@ -24,8 +24,8 @@ function* controllerMetrics(metadata: Metadata): Generator<MetricFamily> {
         'Whether this node is the active controller: 1 on one node of a cluster.',
         () => (metadata.controllerId === metadata.nodeId ? 1 : 0),
       ],
-      ['globaltopiccount', 'Topics.', ({ topics }) => topics.size],
-      ['globalpartitioncount', 'Partitions.', (state) => count(partitionsOf(state))],
+      ['globaltopiccount', 'Topics in the cluster.', ({ topics }) => topics.size],
+      ['globalpartitioncount', 'Partitions in the cluster.', (state) => count(partitionsOf(state))],
       [
         'offlinepartitionscount',
         'Partitions without a leader.',
@@ -95,7 +95,7 @@ function* electionMetrics(elections: ElectionCounts): Generator<MetricFamily> {
   yield {
     name: `${prefix}leaderelectionrateandtimems`,
     type: 'summary',
-    help: 'Leader elections. They take no time of their own.',
+    help: 'Partition leader elections. Only the count is reported, because an election takes no time of its own.',
     samples: () => [{ value: elections.all, suffix: '_count' }],
   };
 }

@@ -59,7 +59,11 @@ export function* compactionMetrics(parts: CompactionMetricParts): Generator<Metr
 function* uncleanable({ compactions, replicas }: CompactionMetricParts): Generator<MetricFamily> {
   const values = [
     ['uncleanable_partitions_count', 'Logs that cannot be compacted.', 'partitions'],
-    ['uncleanable_bytes', 'Bytes that should be compacted and cannot.', 'bytes'],
+    [
+      'uncleanable_bytes',
+      'Bytes that are due for compaction, in logs that cannot be compacted.',
+      'bytes',
+    ],
   ] as const;
   for (const [name, help, field] of values) {
     yield {

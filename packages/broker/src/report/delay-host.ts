@@ -101,13 +101,13 @@ export class DelayHost {
       family(
         'waiting_records',
         'gauge',
-        'Delayed records and schedules that wait, with cancelled ones until they are due; NaN while they are counted.',
+        'Delayed records and schedules that are waiting. Cancelled records and schedules are included until they are due. NaN while the broker is still counting.',
         sum('waitingCount'),
       ),
       family(
         'behind_seconds',
         'gauge',
-        'For how long the delivery of delayed records has not caught up with the clock.',
+        'How many seconds the delivery of delayed records is behind schedule.',
         (reports) => Math.max(...reports.map(({ behindMs }) => behindMs / 1000)),
       ),
       family(
@@ -119,19 +119,19 @@ export class DelayHost {
       family(
         'refused_records_total',
         'counter',
-        'Times that a topic has refused a delayed record, which goes on waiting.',
+        'The number of times that a topic has refused a delayed record. The record stays waiting for another attempt.',
         sum('refusedCount'),
       ),
       {
         name: 'odradek_delayed_refusing',
         type: 'gauge',
-        help: '1 while a delayed record waits for its next try, because its topic has refused it with `error`.',
+        help: '1 while a delayed record is waiting for another delivery attempt, because its topic has refused it. The label `error` names the error.',
         samples: () => this.#refusals(),
       },
       {
         name: 'odradek_delayed_paused',
         type: 'gauge',
-        help: '1 for a topic whose staging topic has `delayed.delivery.enable=false`.',
+        help: '1 for a topic whose delayed delivery is paused, because its staging topic `__delayed.TOPIC` has `delayed.delivery.enable=false`.',
         samples: () =>
           [...this.#topics]
             .filter((name) => !this.#parts.config.topic(name).get('delayed.delivery.enable'))

@@ -57,7 +57,7 @@ export function* groupMetrics(groups: GroupCoordinator): Generator<MetricFamily>
   yield {
     name: 'odradek_consumergroup_epoch_left_without_commit',
     type: 'gauge',
-    help: 'The epoch of a group whose members have all left without ever committing, and otherwise 0. It rises while they keep crashing.',
+    help: 'The group epoch if all members have left a group that has never committed an offset, otherwise 0. The value rises while the members keep crashing.',
     samples: () =>
       groups
         .epochsLeftWithoutCommit()

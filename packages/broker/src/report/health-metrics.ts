@@ -8,7 +8,7 @@ export function healthMetrics(health: BrokerHealth): MetricFamily[] {
     {
       name: 'odradek_broker_sick',
       type: 'gauge',
-      help: 'Is 1 for each broker that runs but is sick. `peer` is set if only the link to that broker is bad, and `avoided` says whether the cluster works around it.',
+      help: '1 for each broker that is running but unhealthy. The label `peer` names another broker if only the connection between the two brokers is bad. The label `avoided` says whether the cluster works around the unhealthy broker.',
       samples: () =>
         health.verdicts.map(({ brokerId, cause, peerId, isAvoided }) => ({
           value: 1,

@@ -14,17 +14,17 @@ export function integrityMetrics(check: BackgroundCheck, repairs: Repairs): Metr
     ),
     counter(
       'odradek_log_repaired_replicas_total',
-      'Replicas whose damage was repaired, deleted or given up.',
+      'Replicas whose damaged records were repaired, deleted or accepted as lost.',
       () => repairs.repairedCount,
     ),
     counter(
       'odradek_log_checked_bytes_total',
-      'Bytes that the background check has read.',
+      'Bytes that the background check for damaged logs has read.',
       () => check.checkedBytes,
     ),
     counter(
       'odradek_log_checks_total',
-      'Complete background checks of all logs.',
+      'Completed passes of the background check for damage, each over all logs.',
       () => check.passCount,
     ),
   ];
@@ -45,7 +45,7 @@ export function comparisonMetrics(comparisons: Comparisons): MetricFamily[] {
     {
       name: 'odradek_log_first_differing_offset',
       type: 'gauge',
-      help: 'Where the replica on `broker` differs from those on `others`. There is a sample only while it does.',
+      help: 'The first offset at which the replica on `broker` differs from the replicas on the brokers in `others`. The series exists only while the replicas differ.',
       samples: () =>
         Array.from(comparisons.differences(), ([{ topic, partition }, difference]) => ({
           value: difference.offset,

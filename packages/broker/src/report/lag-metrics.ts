@@ -85,13 +85,13 @@ export class LagMetrics {
     yield {
       name: 'odradek_consumergroup_offsets_without_commit',
       type: 'gauge',
-      help: 'The most offsets written to one partition of a topic while a group reads it and has never committed there.',
+      help: "Offsets that were written to a partition while a group was reading it without ever having committed there. The value is the maximum over the topic's partitions.",
       samples: () => this.#withoutCommit(),
     };
     yield {
       name: 'odradek_consumer_missed_offsets',
       type: 'gauge',
-      help: 'Offsets that were deleted before a consumer asked for them. Reported for ten minutes after the last.',
+      help: 'Offsets that were deleted before a consumer asked for them. Reported until ten minutes after the consumer last missed offsets.',
       samples: () =>
         this.#parts.replicas.overtaken.recent().map(({ reader, replica, offsetCount }) => ({
           value: offsetCount,

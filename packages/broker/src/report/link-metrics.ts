@@ -54,19 +54,19 @@ function topicMetrics({ links, metadata }: Parts, names: () => string[]): Metric
   return [
     byTopic(
       'lag_records',
-      'Offsets that the source has and the copy lacks; NaN while the source does not tell.',
+      'Offsets that the source cluster has and that the link has not copied yet. NaN while the source cluster does not report its offsets.',
       (copy) => !isStopped(copy),
       (copies) => sumOf(copies.map(({ lag }) => orNaN(lag))),
     ),
     byTopic(
       'lag_seconds',
-      'How long ago the copy had all that the source had; NaN if that is not known.',
+      "Seconds since the link's copy of a topic was last fully caught up with the source cluster. NaN if that time is not known.",
       (copy) => !isStopped(copy),
       (copies) => copies.reduce((most, { lagMs }) => Math.max(most, orNaN(lagMs) / 1000), 0),
     ),
     byTopic(
       'failed_partitions',
-      'Partitions that are not copied until somebody decides how to go on.',
+      'Partitions that a cluster link has stopped copying until an operator decides how to continue.',
       ({ state }) => state === 'FAILED',
       ({ length }) => length,
     ),
@@ -78,7 +78,7 @@ function topicMetrics({ links, metadata }: Parts, names: () => string[]): Metric
     ),
     byTopic(
       'left_behind_records',
-      'Offsets of a promoted topic that only the source has.',
+      'Offsets that exist only in the source cluster, for a linked topic that was promoted and is no longer copied.',
       (copy) => isStopped(copy) && copy.lag > 0,
       (copies) => sumOf(copies.map(({ lag }) => lag)),
     ),
@@ -98,7 +98,7 @@ function wholeLinkMetrics({ links, metadata }: Parts, names: () => string[]): Me
     {
       name: 'odradek_link_sync_problems',
       type: 'gauge',
-      help: 'What the last sync of topics, groups, ACLs and schemas could not do; NaN before the first.',
+      help: "The number of problems in a link's last sync of topics, groups, ACLs and schemas. NaN before the first sync.",
       samples: () =>
         linkCoordinator(metadata.state) === metadata.nodeId
           ? names().map((link) => ({

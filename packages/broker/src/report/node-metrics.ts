@@ -79,25 +79,25 @@ export function* nodeMetrics(parts: NodeMetricParts): Generator<MetricFamily> {
   yield* listenerMetrics(listeners);
   yield gauge(
     'odradek_reserved_fds',
-    'The part of `process_max_fds` that clients cannot take.',
+    'File descriptors out of `process_max_fds` that the node reserves, and that client connections cannot use.',
     () => parts.reserve.size,
   );
   yield counter(
     'odradek_connections_turned_away_total',
-    'Connections that were closed to keep open files in reserve.',
+    'Connections that the node closed to keep its reserve of file descriptors free.',
     () => parts.reserve.turnedAwayCount,
   );
   if (processUsage !== undefined) yield* processMetrics(processUsage);
   yield {
     name: 'odradek_append_lingering',
     type: 'gauge',
-    help: '1 while produced records wait for others, for up to `log.append.linger.ms`.',
+    help: '1 while the broker holds produced records for up to `log.append.linger.ms`, to write them together with later records.',
     samples: () => [{ value: replicas.turn.linger.isLingering(world.clock.monotonicMs()) ? 1 : 0 }],
   };
   yield {
     name: 'kafka_server_kafkaserver_brokerstate',
     type: 'gauge',
-    help: "Kafka's number for what the node does: 1 starting, 3 running.",
+    help: 'The state of the broker, numbered as in Kafka: 1 is starting, and 3 is running.',
     samples: () => [{ value: metadata.brokerEpoch >= 0 ? 3 : 1 }],
   };
 }

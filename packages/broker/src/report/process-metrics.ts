@@ -38,10 +38,30 @@ export function* processMetrics(usage: () => ProcessUsage): Generator<MetricFami
   const values: [name: string, type: 'counter' | 'gauge', help: string, NumberField][] = [
     ['process_cpu_seconds_total', 'counter', 'Processor time, in seconds.', 'cpuSeconds'],
     ['process_resident_memory_bytes', 'gauge', 'Memory of the process.', 'residentBytes'],
-    ['process_start_time_seconds', 'gauge', 'When the process began.', 'startTimeSeconds'],
-    ['nodejs_heap_size_used_bytes', 'gauge', 'Memory of objects.', 'heapUsedBytes'],
-    ['nodejs_heap_size_total_bytes', 'gauge', 'Memory held for objects.', 'heapTotalBytes'],
-    ['nodejs_external_memory_bytes', 'gauge', 'Memory of buffers.', 'externalBytes'],
+    [
+      'process_start_time_seconds',
+      'gauge',
+      'When the process started, as a Unix time.',
+      'startTimeSeconds',
+    ],
+    [
+      'nodejs_heap_size_used_bytes',
+      'gauge',
+      'Bytes of the JavaScript heap that are in use.',
+      'heapUsedBytes',
+    ],
+    [
+      'nodejs_heap_size_total_bytes',
+      'gauge',
+      'Bytes that are allocated for the JavaScript heap.',
+      'heapTotalBytes',
+    ],
+    [
+      'nodejs_external_memory_bytes',
+      'gauge',
+      'Bytes of memory outside the JavaScript heap, mostly buffers.',
+      'externalBytes',
+    ],
     [
       'kafka_server_kafkaserver_linux_disk_read_bytes',
       'gauge',
@@ -94,17 +114,22 @@ function* javaMetrics(usage: () => ProcessUsage): Generator<MetricFamily> {
     { value: usage().externalBytes, labels: { area: 'nonheap' } },
   ];
   for (const name of ['jvm_memory_bytes_used', 'jvm_memory_used_bytes']) {
-    yield { name, type: 'gauge', help: "Node's memory, under Java's name.", samples: memory };
+    yield {
+      name,
+      type: 'gauge',
+      help: 'Bytes of memory that the Node.js runtime uses, under the name of the JVM metric that Kafka dashboards expect.',
+      samples: memory,
+    };
   }
   yield gauge(
     'jvm_threads_current',
-    "Node's threads, on Linux.",
+    'Threads of the Node.js process. Available only on Linux.',
     () => usage().threadCount() ?? Number.NaN,
   );
   yield {
     name: 'jvm_gc_collection_seconds',
     type: 'summary',
-    help: "Node's garbage collections since the first scrape.",
+    help: 'Garbage collections of the Node.js runtime since the first scrape.',
     samples: () => [
       { value: usage().collections().count, suffix: '_count' },
       { value: usage().collections().seconds, suffix: '_sum' },
@@ -140,7 +165,7 @@ function* idleMetrics(usage: () => ProcessUsage): Generator<MetricFamily> {
     yield {
       name,
       type: 'gauge',
-      help: 'The idle share of the event loop since the last scrape: 0 to 1.',
+      help: 'The fraction of time that the event loop was idle since the last scrape, from 0 to 1.',
       samples: () => {
         const now = usage();
         const idleMs = now.loopIdleMs - before.loopIdleMs;

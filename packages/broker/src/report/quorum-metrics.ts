@@ -29,13 +29,13 @@ export function quorumMetrics(clock: Clock, metadata: Metadata): readonly Metric
     gauge(`${RAFT}current_epoch`, 'The epoch of the quorum.', () => quorum.epoch),
     gauge(
       `${RAFT}current_vote`,
-      'The node that this one voted for in this epoch, or -1.',
+      'The id of the node that this node voted for in the current epoch, or -1 if it has not voted.',
       () => quorum.votedId,
     ),
     {
       name: `${RAFT}current_state`,
       type: 'gauge',
-      help: "This node's part in the quorum, as a label: leader, follower, unattached or observer.",
+      help: "This node's role in the quorum, as a label: leader, follower, unattached or observer.",
       samples: () => [{ value: 1, labels: { current_state: stateOf(metadata) } }],
     },
     gauge(
@@ -56,18 +56,18 @@ export function quorumMetrics(clock: Clock, metadata: Metadata): readonly Metric
     gauge(`${RAFT}number_of_voters`, 'Voters of the quorum.', () => quorum.voters.voters.length),
     gauge(
       `${RAFT}number_of_observers`,
-      'Observers of the quorum, on its leader.',
+      'Observers of the quorum. Only the leader of the quorum counts them.',
       () => quorum.describe()?.observers.length ?? 0,
     ),
     gauge(
       'odradek_quorum_absent_voters',
-      'Voters that have not fetched for five seconds, on the leader of the quorum.',
+      'Voters that have not fetched the metadata log for five seconds. Only the leader of the quorum counts them.',
       () => absentCount(quorum.describe()?.voters ?? []),
     ),
     ...trafficMetrics(clock, metadata),
     gauge(
       'kafka_server_brokermetadatametrics_last_applied_record_offset',
-      'The last metadata record that this node has applied.',
+      'The offset of the last metadata record that this node has applied.',
       () => metadata.appliedOffset - 1,
     ),
     gauge(
@@ -94,7 +94,7 @@ function trafficMetrics(clock: Clock, { quorum }: Metadata): readonly MetricFami
     ),
     gauge(
       `${RAFT}commit_latency_avg`,
-      'Milliseconds from the latest appends of metadata to their commits.',
+      'The average time from the append of metadata to its commit, in milliseconds, for the most recent commits.',
       growthPer(
         () => counts.commitMs,
         () => counts.commits,

@@ -15,7 +15,7 @@ export function* quotaMetrics(quotas: ClientQuotas, nowMs: () => number): Genera
   yield {
     name: `${prefix}byte_rate`,
     type: 'gauge',
-    help: 'Bytes per second of clients that have a quota.',
+    help: 'Bytes per second that a client with a quota produces or fetches.',
     *samples(): Generator<Sample> {
       for (const [resource, quota] of byBytes) {
         for (const shown of quota.shown(nowMs())) {
@@ -27,7 +27,7 @@ export function* quotaMetrics(quotas: ClientQuotas, nowMs: () => number): Genera
   yield {
     name: `${prefix}request_time`,
     type: 'gauge',
-    help: 'Percent of the time of the event loop that clients with a quota take.',
+    help: "The percentage of the event loop's time that a client with a quota uses.",
     *samples(): Generator<Sample> {
       for (const shown of quotas.request.shown(nowMs())) {
         yield { value: shown.rate, labels: labelsOf('Request', shown) };
@@ -37,7 +37,7 @@ export function* quotaMetrics(quotas: ClientQuotas, nowMs: () => number): Genera
   yield {
     name: `${prefix}throttle_time`,
     type: 'gauge',
-    help: 'The average time for which clients were throttled. Milliseconds.',
+    help: 'The average time for which a client was throttled, in milliseconds.',
     *samples(): Generator<Sample> {
       for (const [resource, quota] of all) {
         for (const shown of quota.shown(nowMs())) {
@@ -49,7 +49,7 @@ export function* quotaMetrics(quotas: ClientQuotas, nowMs: () => number): Genera
   yield {
     name: `${prefix}tokens`,
     type: 'gauge',
-    help: 'Partitions that clients with a quota may still create or delete; below 0 they are throttled.',
+    help: 'The number of partitions that a client with a quota may still create or delete. Below 0, the client is throttled.',
     *samples(): Generator<Sample> {
       for (const { tokens, ...client } of quotas.mutations.shown(nowMs())) {
         yield { value: tokens, labels: labelsOf('ControllerMutation', client) };

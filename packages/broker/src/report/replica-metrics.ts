@@ -27,21 +27,33 @@ const traffics: readonly [name: string, field: keyof TopicTraffic, help: string]
   ['bytesrejected', 'bytesRejected', 'Bytes of batches that were refused as too large.'],
   ['replicationbytesin', 'replicationBytesIn', 'Bytes fetched from leaders.'],
   ['replicationbytesout', 'replicationBytesOut', 'Bytes fetched by followers.'],
-  ['totalproducerequests', 'produceRequests', 'Batches of partitions that were sent.'],
+  [
+    'totalproducerequests',
+    'produceRequests',
+    'Produce requests, counted once for each partition in a request.',
+  ],
   [
     'totalfetchrequests',
     'fetchRequests',
-    'Reads of partitions, without the idle ones of fetch sessions.',
+    'Fetches, counted once for each partition. Idle partitions of a fetch session are not counted.',
   ],
-  ['failedproducerequests', 'failedProduceRequests', 'Batches that were refused.'],
-  ['nokeycompactedtopicrecords', 'missingKeys', 'Batches refused for a record without a key.'],
-  ['invalidmessagecrcrecords', 'wrongChecksums', 'Batches refused for their checksum.'],
+  ['failedproducerequests', 'failedProduceRequests', 'Batches from producers that were refused.'],
+  [
+    'nokeycompactedtopicrecords',
+    'missingKeys',
+    'Batches that were refused because a record for a compacted topic had no key.',
+  ],
+  [
+    'invalidmessagecrcrecords',
+    'wrongChecksums',
+    'Batches that were refused because their checksum was wrong.',
+  ],
   [
     'invalidoffsetorsequencerecords',
     'wrongNumbers',
-    'Batches refused for the numbers in their header.',
+    'Batches that were refused because their header had invalid numbers, such as offsets or sequence numbers.',
   ],
-  ['failedfetchrequests', 'failedFetchRequests', 'Reads that were refused.'],
+  ['failedfetchrequests', 'failedFetchRequests', 'Fetches of a partition that were refused.'],
 ];
 
 export function* replicaMetrics(parts: ReplicaMetricParts): Generator<MetricFamily> {
@@ -56,7 +68,7 @@ function* trafficMetrics({ traffic }: ReplicaSet): Generator<MetricFamily> {
     yield {
       name: `kafka_server_brokertopicmetrics_${name}_total`,
       type: 'counter',
-      help: `${help} Without a topic: of all topics, deleted ones included.`,
+      help: `${help} The series without a topic label is the total of all topics, including deleted topics.`,
       *samples() {
         yield { value: traffic.total()[field] as number };
         for (const [topic, ofTopic] of traffic.topics) {
@@ -71,12 +83,24 @@ function* countMetrics(parts: ReplicaMetricParts): Generator<MetricFamily> {
   const prefix = 'kafka_server_replicamanager_';
   const counts: [name: string, help: string, counts: (led: Led) => boolean][] = [
     ['leadercount', 'Partitions that this node leads.', () => true],
-    ['underreplicatedpartitions', 'Led partitions with replicas out of sync.', isUnderReplicated],
-    ['underminisrpartitioncount', 'Led partitions with too few replicas in sync.', isUnderMinIsr],
-    ['atminisrpartitioncount', 'Led partitions with just enough replicas in sync.', isAtMinIsr],
+    [
+      'underreplicatedpartitions',
+      'Partitions that this node leads and that have replicas out of sync.',
+      isUnderReplicated,
+    ],
+    [
+      'underminisrpartitioncount',
+      'Partitions that this node leads and that have fewer in-sync replicas than `min.insync.replicas`.',
+      isUnderMinIsr,
+    ],
+    [
+      'atminisrpartitioncount',
+      'Partitions that this node leads and that have exactly `min.insync.replicas` in-sync replicas.',
+      isAtMinIsr,
+    ],
     [
       'reassigningpartitions',
-      'Led partitions whose replicas are being changed.',
+      'Partitions that this node leads and whose replicas are being reassigned.',
       ({ partition }) => partition.addingReplicas.length + partition.removingReplicas.length > 0,
     ],
   ];
@@ -115,7 +139,7 @@ function* countMetrics(parts: ReplicaMetricParts): Generator<MetricFamily> {
   yield {
     name: 'kafka_server_delayedoperationpurgatory_purgatorysize',
     type: 'gauge',
-    help: 'Requests that wait: for followers (Produce), or for records (Fetch).',
+    help: 'Produce requests that are waiting for followers, and Fetch requests that are waiting for records.',
     samples: () => [
       { value: parts.replicas.expirations.count, labels: { delayedOperation: 'Produce' } },
       { value: waitingFetches(parts.replicas), labels: { delayedOperation: 'Fetch' } },
@@ -125,13 +149,29 @@ function* countMetrics(parts: ReplicaMetricParts): Generator<MetricFamily> {
 
 function* inSyncMetrics(parts: ReplicaMetricParts): Generator<MetricFamily> {
   const values: [name: string, help: string, value: (led: Led) => number | boolean][] = [
-    ['underreplicated', 'Whether a led partition has replicas out of sync.', isUnderReplicated],
-    ['underminisr', 'Whether a led partition has too few replicas in sync.', isUnderMinIsr],
-    ['atminisr', 'Whether a led partition has just enough replicas in sync.', isAtMinIsr],
-    ['replicascount', 'Replicas of a led partition.', (led) => led.partition.replicas.length],
+    [
+      'underreplicated',
+      '1 if a partition that this node leads has replicas that are out of sync, otherwise 0.',
+      isUnderReplicated,
+    ],
+    [
+      'underminisr',
+      '1 if a partition that this node leads has fewer in-sync replicas than `min.insync.replicas`, otherwise 0.',
+      isUnderMinIsr,
+    ],
+    [
+      'atminisr',
+      '1 if a partition that this node leads has exactly `min.insync.replicas` in-sync replicas, otherwise 0.',
+      isAtMinIsr,
+    ],
+    [
+      'replicascount',
+      'Replicas of a partition that this node leads.',
+      (led) => led.partition.replicas.length,
+    ],
     [
       'insyncreplicascount',
-      'In-sync replicas of a led partition.',
+      'In-sync replicas of a partition that this node leads.',
       (led) => led.partition.isr.length,
     ],
   ];
@@ -146,8 +186,16 @@ function* logMetrics(replicas: ReplicaSet): Generator<MetricFamily> {
   const values: [name: string, help: string, value: (replica: Replica) => number][] = [
     ['kafka_log_log_size', 'Bytes of a log.', ({ log }) => log.size],
     ['kafka_log_log_numlogsegments', 'Segments of a log.', ({ log }) => log.segments.count],
-    ['kafka_log_log_logstartoffset', 'The first offset.', ({ logStartOffset }) => logStartOffset],
-    ['kafka_log_log_logendoffset', 'The next offset.', ({ endOffset }) => endOffset],
+    [
+      'kafka_log_log_logstartoffset',
+      'The log start offset of a replica: the first offset that can still be read.',
+      ({ logStartOffset }) => logStartOffset,
+    ],
+    [
+      'kafka_log_log_logendoffset',
+      'The log end offset of a replica: the offset that the next record will get.',
+      ({ endOffset }) => endOffset,
+    ],
     [
       'kafka_cluster_partition_laststableoffsetlag',
       'How far the last stable offset is behind the high watermark.',

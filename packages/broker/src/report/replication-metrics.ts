@@ -12,7 +12,11 @@ export function* replicationMetrics({ roles }: ReplicaSet): Generator<MetricFami
   const changes: readonly [name: string, help: string, value: () => number][] = [
     ['isrexpands', 'Replicas that came into sync.', () => reports.expansions],
     ['isrshrinks', 'Replicas that fell out of sync.', () => reports.shrinks],
-    ['failedisrupdates', 'Changes of in-sync sets that were refused.', () => reports.failures],
+    [
+      'failedisrupdates',
+      'Requests to change the in-sync replicas of a partition that were refused.',
+      () => reports.failures,
+    ],
   ];
   for (const [name, help, value] of changes) {
     yield {
@@ -25,19 +29,19 @@ export function* replicationMetrics({ roles }: ReplicaSet): Generator<MetricFami
   yield {
     name: 'odradek_committed_records_truncated_total',
     type: 'counter',
-    help: 'Committed records that replicas have set aside because their leader lacks them.',
+    help: 'Committed records that replicas have removed from their logs and kept in a separate directory, because the leader does not have those records.',
     samples: () => [{ value: roles.truncated.committedRecords }],
   };
   yield {
     name: 'kafka_server_replicafetchermanager_maxlag',
     type: 'gauge',
-    help: 'The most records that a replica is behind what its leader has committed.',
+    help: 'The largest lag of any follower replica on this node, in records that the leader has committed.',
     samples: () => [{ value: lags(roles).reduce((most, { value }) => Math.max(most, value), 0) }],
   };
   yield {
     name: 'kafka_server_replicafetchermanager_failedpartitionscount',
     type: 'gauge',
-    help: 'Partitions that are not fetched until their metadata changes.',
+    help: 'Partitions that this node has stopped fetching from their leader after a failure. Fetching resumes when their metadata changes.',
     samples: () => {
       let value = 0;
       for (const fetcher of roles.fetchers?.all() ?? []) value += fetcher.failedCount;
@@ -47,7 +51,7 @@ export function* replicationMetrics({ roles }: ReplicaSet): Generator<MetricFami
   yield {
     name: 'kafka_server_fetcherlagmetrics_consumerlag',
     type: 'gauge',
-    help: 'Records that a replica is behind what its leader has committed.',
+    help: "The number of records that the leader has committed and that this node's follower replica does not have yet.",
     samples: () => lags(roles),
   };
 }

@@ -116,16 +116,28 @@ export class RequestMetrics {
       for (const api of all) yield* samples(api, { request: api.name });
     };
     const times = [
-      ['totaltimems', 'From the arrival of a request to its response.', 'total'],
-      ['localtimems', 'How long the handler of a request worked (one of 16).', 'local'],
-      ['remotetimems', 'How long a request waited for others (one of 16).', 'remote'],
-      ['throttletimems', 'How long clients were told to wait.', 'throttle'],
+      ['totaltimems', 'The time from the arrival of a request to its response.', 'total'],
+      [
+        'localtimems',
+        'How long the broker worked on a request, measured for one in 16 requests.',
+        'local',
+      ],
+      [
+        'remotetimems',
+        'How long a request waited after the broker had handled it, such as for followers or for new records, measured for one in 16 requests.',
+        'remote',
+      ],
+      [
+        'throttletimems',
+        'How long clients were told to wait because they were throttled.',
+        'throttle',
+      ],
     ] as const;
     for (const [name, help, field] of times) {
       yield {
         name: `${prefix}${name}`,
         type: 'summary',
-        help: `${help} Milliseconds.`,
+        help: `${help} The unit is milliseconds.`,
         samples: () =>
           each(this.all(), (api, labels) => summary(api[field], { labels, nowMs: nowMs() })),
       };
@@ -133,7 +145,7 @@ export class RequestMetrics {
     yield {
       name: `${prefix}requests_total`,
       type: 'counter',
-      help: 'Requests.',
+      help: 'Requests received, by API and version.',
       samples: () =>
         each(this.all(), function* (api, labels) {
           for (const [version, value] of api.byVersion.entries()) {

@@ -11,17 +11,25 @@ import type { Shares } from '../shares/shares.ts';
 
 const QUEUE_PREFIX = 'kafka_server_sharegroupmetrics_deadletterqueue';
 const letterCounters = [
-  [`${QUEUE_PREFIX}recordcount_total`, 'written', 'Dead letters that were written.'],
-  [`${QUEUE_PREFIX}totalproducerequests_total`, 'requests', 'Attempts to write dead letters.'],
+  [
+    `${QUEUE_PREFIX}recordcount_total`,
+    'written',
+    'Records that were written to the dead-letter queue of a share group.',
+  ],
+  [
+    `${QUEUE_PREFIX}totalproducerequests_total`,
+    'requests',
+    'Attempts to write to a dead-letter queue.',
+  ],
   [
     `${QUEUE_PREFIX}failedproducerequests_total`,
     'failedRequests',
-    'Failed attempts to write dead letters, which are repeated.',
+    'Failed attempts to write to a dead-letter queue. Each failed attempt is retried.',
   ],
   [
     'odradek_sharegroup_dead_letters_dropped_total',
     'dropped',
-    'Records that got no dead letter, because the queue of their group is missing or not enabled.',
+    'Records that were not written to a dead-letter queue, because the queue of their share group is missing or not enabled.',
   ],
 ] as const;
 
@@ -44,7 +52,7 @@ export function* shareMetrics(
   yield {
     name: 'odradek_sharegroup_progress',
     type: 'gauge',
-    help: "A share group's start offset plus the records after it that it has finished. The lag is the end offset minus this.",
+    help: "A share group's start offset, plus the number of later records that the group has finished. The group's lag is the partition's end offset minus this value.",
     *samples(): Generator<Sample> {
       for (const { groupId, topicId, partition, progress } of coordinator.progress()) {
         const topic = metadata.state.topicsById.get(topicId)?.name;
@@ -62,13 +70,13 @@ export function* shareMetrics(
   yield {
     name: 'kafka_server_sharesessioncache_sharepartitionscount',
     type: 'gauge',
-    help: 'Partitions that groups share on this node, once for each group.',
+    help: 'Partitions that share groups read on this node, counted once for each group.',
     samples: () => [{ value: Array.from(partitions.all()).length }],
   };
   yield {
     name: 'kafka_server_share_group_in_flight_message_count',
     type: 'gauge',
-    help: 'Offsets that count against the limit of locked records.',
+    help: 'Offsets that a share group has in flight in a partition, which count against the limit of locked records.',
     *samples(): Generator<Sample> {
       for (const { key, replica, records } of partitions.all()) {
         const labels = { group: key.groupId, topic: replica.topic, partition: key.partition };

@@ -13,15 +13,19 @@ export function siteMetrics(standing: SiteStanding, isBroker: boolean): MetricFa
     },
   });
   return [
-    gauge('term', 'Rises with each failover and each switchover.', () => standing.site.term),
+    gauge(
+      'term',
+      'A number that increases with each failover and each switchover between the two sites.',
+      () => standing.site.term,
+    ),
     gauge(
       'point_age_seconds',
-      'The age of the recovery point, after which a failover would lose all; NaN without one.',
+      "The age of the standby site's recovery point. A failover would lose everything that was written after that point. NaN if there is no recovery point.",
       () => (standing.pointAgeMs ?? Number.NaN) / 1000,
     ),
     gauge(
       'services_held',
-      'Is 1 while connectors, views and tables wait, and no other site runs them.',
+      '1 while the connectors, views and Iceberg tables of this site are on hold, and no other site runs them.',
       () => {
         const { role } = standing.site;
         return Number(role !== 'standby' && role !== 'replaced' && standing.leaseMs === 0);

@@ -19,17 +19,17 @@ export function* storageMetrics(
     [
       [
         'total',
-        'The total size of the file system that has a log directory.',
+        'The total size of the file system that holds a log directory, in bytes.',
         ({ path }) => disk.space(path).totalBytes,
       ],
       [
         'usable',
-        'The usable size of the file system that has a log directory.',
+        'The free space that the node can use on the file system that holds a log directory, in bytes.',
         ({ path }) => disk.space(path).usableBytes,
       ],
       [
         'reserved',
-        'The usable size at which a log directory refuses records.',
+        'The amount of free space, in bytes, at which a log directory starts to refuse records.',
         ({ path, reserve }) => reserve.bytesOf(disk.space(path)),
       ],
       [
@@ -39,7 +39,7 @@ export function* storageMetrics(
       ],
       [
         'stray',
-        'The size of the stray directories in a log directory, which are kept until you delete them.',
+        'The size of the directories whose names end in `-stray` and that are kept in a log directory until you delete them.',
         ({ logs }) => logs.strayBytes(),
       ],
     ];
@@ -63,12 +63,12 @@ export function* storageMetrics(
     replicas.all().reduce((total, replica) => total + of(replica), 0);
   yield gauge(
     'kafka_server_replicamanager_produceridcount',
-    'Producer ids with state, counted once for each partition.',
+    'Producer ids whose state this node keeps, counted once for each partition.',
     sum(({ log }) => log.producers.count),
   );
   yield gauge(
     'kafka_server_replicamanager_partitionswithlatetransactionscount',
-    'Led partitions with a transaction that is open for longer than any timeout allows.',
+    'Partitions that this node leads and in which a transaction has been open for longer than any transaction timeout allows.',
     sum((replica) => {
       const limitMs = clock.nowMs() - config.get('transaction.max.timeout.ms') - LATE_MS;
       return Number(

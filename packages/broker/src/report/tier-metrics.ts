@@ -35,8 +35,8 @@ interface TierSources {
 
 const helps = {
   failing: 'Tasks of tiered storage whose last attempt has failed.',
-  unreadable: 'Findings of records that are missing or damaged in remote storage.',
-  unshared: '1 if a broker has another remote store than this one, or none.',
+  unreadable: 'The number of problems with records that are missing or damaged in remote storage.',
+  unshared: '1 if a broker uses a different remote store from this broker, or has no remote store.',
 };
 const PREFIX = 'kafka_server_brokertopicmetrics_remote';
 const PROBLEMS_NAMED_MAX = 5;
@@ -75,7 +75,7 @@ export function tierMetrics(sources: TierSources): MetricFamily[] {
     ),
     gauge(
       'odradek_remote_storage_cache_bytes',
-      'Memory for reads from remote storage.',
+      'Bytes of memory that cache reads from remote storage.',
       () => tier?.cachedBytes ?? 0,
     ),
     byTopic(

@@ -57,7 +57,7 @@ export class AuthorizerMetrics {
       yield {
         name: `${PREFIX}authorization_${kind}_rate_per_minute`,
         type: 'gauge',
-        help: `Permissions that were ${words}, each minute.`,
+        help: `The number of permissions that were ${words} per minute.`,
         samples: () => [{ value: value(), labels }],
       };
     }

@@ -62,7 +62,7 @@ export class SecurityCounts {
     yield {
       name: 'odradek_tls_keys_refused',
       type: 'gauge',
-      help: 'Whether a listener has refused new keys, and still uses the former ones.',
+      help: '1 if a listener has refused new TLS keys and still uses its previous keys, otherwise 0.',
       samples: () =>
         Array.from(expiries.keys(), (listener) => ({
           value: Number(this.refusals.has(listener)),

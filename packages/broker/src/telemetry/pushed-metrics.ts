@@ -59,7 +59,7 @@ export class PushedMetrics {
     yield {
       name: 'kafka_server_client_metrics_left_out_total',
       type: 'counter',
-      help: 'Values that clients have pushed, and that were dropped at a limit.',
+      help: 'Metric values that clients have pushed, and that the broker dropped because a limit was reached.',
       samples: () => [{ value: this.leftOut }],
     };
   }

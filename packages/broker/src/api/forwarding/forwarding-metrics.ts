@@ -56,7 +56,7 @@ export class ForwardingMetrics {
     yield {
       name: `${prefix}queuelength`,
       type: 'gauge',
-      help: 'Requests that were forwarded and are not answered.',
+      help: 'Requests that were forwarded to the controller and have not been answered yet.',
       samples: () => [{ value: this.#waiting }],
     };
   }
