@@ -15,7 +15,7 @@ import { shareQueue } from './workloads/share-queue.ts';
 import { streamsGroups } from './workloads/streams-groups.ts';
 import { topicLives } from './workloads/topic-lives.ts';
 import { transactions, transactionsSynced } from './workloads/transactions.ts';
-import { sqlViewsSick } from './workloads/views/sql-views.ts';
+import { sqlViews, sqlViewsSick } from './workloads/views/sql-views.ts';
 
 export const foundCases: readonly FoundCase[] = [
   {
@@ -287,6 +287,12 @@ export const foundCases: readonly FoundCase[] = [
     seed: 36,
     workload: sqlViewsSick,
     nodeCount: 3,
+  },
+  {
+    about: 'a worker that had missed the drop of a view created its topic again',
+    seed: 2007,
+    workload: sqlViews,
+    controllerCount: 3,
   },
   ...foundOperations,
 ];

@@ -29,7 +29,7 @@ export function producerOptions(
   return {
     ...settings.producer,
     // The broker would give a deleted one its default partition count, and no compaction.
-    createTopics: (topic) => !internal.has(topic),
+    createTopics: (topic) => settings.producer.createTopics !== false && !internal.has(topic),
     ...(chooses ? { partitioner: choosingPartitioner() } : {}),
     ...(isExactlyOnce ? { transactionalId, transactionTimeoutMs } : {}),
   };

@@ -97,7 +97,10 @@ interface DefaultedOptions {
     | 'bufferBytesMax'
     | 'deliveryTimeoutMs'
     | 'blockMsMax'
-  >;
+  > & {
+    /** Whether the broker may create a missing output topic, as it does by default. */
+    readonly createTopics?: boolean;
+  };
   readonly consumer: Pick<
     ConsumerOptions,
     | 'isolation'

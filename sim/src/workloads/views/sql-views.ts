@@ -2,7 +2,7 @@
  * Users create, replace, pause and drop views at three SQL services, which fail. Every service shows
  * what was acknowledged, each view ends with the rows of its query, and a drop leaves nothing behind.
  */
-import { Client } from '@odradek/client/any-world';
+import { Client, SpecialTime } from '@odradek/client/any-world';
 import { NetworkError } from '@odradek/world';
 import { APPLICATION_PREFIX } from '../../../../packages/sql/src/catalog/stored-view.ts';
 import { sqlErrorOf } from '../../../../packages/sql/src/model/failure.ts';
@@ -244,7 +244,26 @@ class SqlViews implements RunningWorkload {
       [APPLICATION_PREFIX, ...NAMES].some((prefix) => name.startsWith(prefix));
     const isUsed = (name: string): boolean =>
       views.some((view) => name.startsWith(view.name) || name.startsWith(view.group));
-    return names.filter((name) => isOfViews(name) && !isUsed(name)).join(', ') || undefined;
+    const left: string[] = [];
+    for (const name of names)
+      if (isOfViews(name) && !isUsed(name) && !(await this.#mayStay(name))) left.push(name);
+    return left.join(', ') || undefined;
+  }
+
+  /** The manual's limit: a sick broker can create a topic when no worker remembers its view any more. */
+  async #mayStay(name: string): Promise<boolean> {
+    if (!this.#hasSickNode || !name.startsWith(APPLICATION_PREFIX)) return false;
+    const admin = this.#client.admin();
+    const [topic] = await admin.describeTopics([name], { skipMissing: true });
+    if (topic === undefined) return false;
+    const ends = await admin.listOffsets(
+      topic.partitions.map(({ partition }) => ({
+        topic: name,
+        partition,
+        timestamp: SpecialTime.latest,
+      })),
+    );
+    return ends.every(({ offset }) => offset === 0);
   }
 
   async #order(): Promise<void> {

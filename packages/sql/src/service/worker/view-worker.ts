@@ -26,6 +26,8 @@ const TICK_MS = 500;
 const DROP_DELAY_MS = 5000;
 /** For a request to create topics that a run has left under way, and for the brokers to learn of them. */
 const LATE_TOPICS_MS = 1000;
+/** A sick broker delays such a request for longer, and a worker that was cut off may still be in the group. */
+const FURTHER_DELETIONS_MS = [5000, 15_000, 60_000];
 const WARNING_PAUSE_MS = 60_000;
 
 export class ViewWorker {
@@ -90,6 +92,11 @@ export class ViewWorker {
         },
         TICK_MS,
       );
+    // A worker that was killed could not do that for its runs.
+    await this.#attempt('find the files of former views', async () => {
+      if (this.#staleIds().length > 0) await catalog.contents();
+      for (const id of this.#staleIds()) this.#finishBeforeStop(this.#deleteLateTopics(id));
+    });
     catalog.onChange = () => this.#reconcile();
     this.#reconcile();
     while (!stopping.aborted) {
@@ -115,22 +122,33 @@ export class ViewWorker {
       if (this.#runs.has(id)) continue;
       const run = new ViewRun(assignment, parts);
       this.#runs.set(id, run);
-      const forgetting = run.ended.then(() => this.#forget(id));
-      this.#forgetting.add(forgetting);
-      void forgetting.then(() => this.#forgetting.delete(forgetting));
+      this.#finishBeforeStop(run.ended.then(() => this.#forget(id)));
     }
+  }
+
+  #finishBeforeStop(forgetting: Promise<void>): void {
+    this.#forgetting.add(forgetting);
+    void forgetting.then(() => this.#forgetting.delete(forgetting));
   }
 
   async #forget(id: string): Promise<void> {
     this.#runs.delete(id);
     this.#reconcile();
-    // A run that had not joined its group yet may have made its topics after they were deleted.
-    for (const delayMs of [0, LATE_TOPICS_MS]) {
+    await this.#deleteLateTopics(id);
+  }
+
+  /** A run that was not in its group may have made its topics again after they were deleted. */
+  async #deleteLateTopics(id: string): Promise<void> {
+    const { catalog, stopping } = this.#own;
+    for (const delayMs of [0, LATE_TOPICS_MS, ...FURTHER_DELETIONS_MS]) {
       if (this.#usedIds()?.has(id) !== false) return;
-      if (delayMs > 0) await this.#clock.sleep(delayMs);
+      // A worker that stops waits only for the shortest delay.
+      if (delayMs > LATE_TOPICS_MS) await pauseOn(this.#clock, delayMs, stopping);
+      else if (delayMs > 0) await this.#clock.sleep(delayMs);
       await this.#attempt('delete the topics of a view', () =>
-        deleteApplication(this.#own.catalog.admin, id),
+        deleteApplication(catalog.admin, id),
       );
+      if (delayMs > 0 && stopping.aborted) return;
     }
   }
 
@@ -160,16 +178,24 @@ export class ViewWorker {
     const directory = this.#parts?.directory;
     if (directory === undefined || !this.#hasStaleFiles) return;
     this.#hasStaleFiles = false;
-    const { disk } = this.#own.platform;
-    if (disk.status(directory) === undefined) return;
-    const names = disk.list(directory).map(({ name }) => name);
-    const isStale = (name: string) =>
-      name.startsWith(APPLICATION_PREFIX) && this.#usedIds()?.has(name) === false;
-    if (!names.some(isStale)) return;
+    if (this.#staleIds().length === 0) return;
     // Another worker on this machine may know of a newer view.
     await this.#own.catalog.contents();
-    for (const name of names.filter(isStale))
-      if (!this.#runs.has(name)) await disk.removeDirectoryInBackground(join(directory, name));
+    for (const id of this.#staleIds())
+      if (!this.#runs.has(id))
+        await this.#own.platform.disk.removeDirectoryInBackground(join(directory, id));
+  }
+
+  /** The versions that have files here, and that no view uses. */
+  #staleIds(): string[] {
+    const { disk } = this.#own.platform;
+    const directory = this.#parts?.directory;
+    if (directory === undefined || disk.status(directory) === undefined) return [];
+    const used = this.#usedIds();
+    return disk
+      .list(directory)
+      .map(({ name }) => name)
+      .filter((name) => name.startsWith(APPLICATION_PREFIX) && used?.has(name) === false);
   }
 
   /** `undefined` if some view cannot be read. */

@@ -126,6 +126,8 @@ export class RunningView {
       producer: {
         requestBytesMax: RECORD_BYTES_MAX,
         lingerMs: LINGER_MS,
+        // A worker that has missed a DROP would bring the view's topic back.
+        createTopics: false,
         ...parts.streams.producer,
       },
       applicationId,
