@@ -41,7 +41,7 @@ import { trySinglePackage } from './single-package.ts';
 
 const programs = import.meta.dirname;
 /** Also checks declaration files, and compiles `await using` for Node 22. */
-const strictly = ['--strict', '--skipLibCheck', 'false', '--target', 'es2022'];
+const strictly = (target = 'es2022') => ['--strict', '--skipLibCheck', 'false', '--target', target];
 
 /** Optional peer dependencies of the client. */
 const otherPackages = ['@opentelemetry/api@1', '@opentelemetry/sdk-trace@3', 'zod@4'];
@@ -101,22 +101,18 @@ async function trySeparatePackages(score: Score, { isLong }: { isLong: boolean }
   const client = 'odradek-{client,schemas,wire,world}-*.tgz';
   const application = await install(client, ['@types/node@22', 'typescript@5', ...otherPackages]);
   const everything = await install('*.tgz', ['@types/node@24', ...otherPackages]);
-  const guides = globSync('docs/client/*.md', {
-    cwd: root,
-    // These two need other packages than the client.
-    exclude: ['**/from-kafkajs.md', '**/operations.md'],
-  }).flatMap(examplesOf);
+  const { guides, withServer } = examplesOfClientGuides();
   const examples = [...examplesOf('packages/client/README.md'), ...guides];
   await score.check('types of the client', () =>
     compile(application, [...examples, ...examplesOf('docs/schemas/serdes.md')]),
   );
   await score.check('types of the client for TypeScript 5 and CommonJS', async () => {
     const compiler = join(application, 'node_modules/typescript/bin/tsc');
-    const flags = [...strictly, '--module', 'commonjs', '--noEmit', 'entries.ts', 'types.ts'];
+    const flags = [...strictly(), '--module', 'commonjs', '--noEmit', 'entries.ts', 'types.ts'];
     await runOrThrow(process.execPath, [compiler, ...flags], { ...patient, cwd: application });
   });
   await score.check('types of all packages', () =>
-    compile(everything, pagesOfOtherPackages.flatMap(examplesOf)),
+    compile(everything, [...pagesOfOtherPackages.flatMap(examplesOf), ...withServer], 'es2024'),
   );
   await score.check('the command loads a streams application', () => tryStreams(everything));
   await tryBundling(score, application);
@@ -217,7 +213,11 @@ async function install(pattern: string, others: readonly string[]): Promise<stri
 /**
  * Compiles each example to `compiled/example-N.js`, with an import of every entry of every package.
  */
-async function compile(folder: string, examples: readonly string[]): Promise<void> {
+async function compile(
+  folder: string,
+  examples: readonly string[],
+  target?: string,
+): Promise<void> {
   const entries = entriesOf(join(folder, 'node_modules/@odradek/*/package.json'));
   const imports = entries.map((entry, at) => `export * as entry${at} from '${entry}';\n`);
   writeFileSync(join(folder, 'entries.ts'), imports.join(''));
@@ -226,9 +226,19 @@ async function compile(folder: string, examples: readonly string[]): Promise<voi
     writeFileSync(join(folder, `example-${at}.ts`), code);
   }
   const compiler = join(root, 'node_modules/typescript/bin/tsc');
-  const flags = [...strictly, '--module', 'nodenext', '--outDir', 'compiled'];
+  const flags = [...strictly(target), '--module', 'nodenext', '--outDir', 'compiled'];
   const files = globSync('*.ts', { cwd: folder });
   await runOrThrow(process.execPath, [compiler, ...flags, ...files], { ...patient, cwd: folder });
+}
+
+function examplesOfClientGuides(): Record<'guides' | 'withServer', readonly string[]> {
+  const all = globSync('docs/client/*.md', {
+    cwd: root,
+    // These two need other packages than the client.
+    exclude: ['**/from-kafkajs.md', '**/operations.md'],
+  }).flatMap(examplesOf);
+  const withServer = all.filter((code) => code.includes("'@odradek/server'"));
+  return { guides: all.filter((code) => !withServer.includes(code)), withServer };
 }
 
 /** The programs in a page, which get the broker's address as an argument. */
