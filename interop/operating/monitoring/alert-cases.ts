@@ -201,6 +201,14 @@ export async function checkAlertRules(
     const series = { ...healthy, ...faults['GroupStuck'], kafka_consumergroup_members: members };
     return expect(series, ['GroupAbandoned']);
   });
+  await score.check('workers are down if they had connectors until their shutdown', async () => {
+    const ending = (values: string) => ({
+      ...healthy,
+      kafka_connect_worker_connector_count: values,
+    });
+    await expect(ending('1x8 0 stale'), ['ConnectWorkersDown']);
+    await expect(ending('1x2 0x6 stale'), []);
+  });
   await score.check('the group of a view raises only the alerts of views', async () => {
     const group = '_sql-view-v-0a1b';
     const stuck = { ...healthy, ...faults['GroupStuck'] };

@@ -44,6 +44,8 @@ const withGroup = (expr: string): string =>
 /** A paused task has no gauges, so its tables are known from earlier samples. */
 const pausedTables = `last_over_time(${TABLE}_stalled[7d]) and on (job, connector) kafka_connect_worker_connector_paused_task_count > 0`;
 const CONNECTORS = 'kafka_connect_worker_connector_count';
+const lastTimeOf = (series: string): string =>
+  `max by (job) (max_over_time(timestamp(${series})[1d:1m]))`;
 const POINT_AGE = 'odradek_site_point_age_seconds';
 const LINK_LAG = 'odradek_link_lag_seconds';
 /** Views have alerts of their own, which know that one is paused. */
@@ -236,9 +238,10 @@ const alerts: readonly Alert[] = [
   },
   {
     problem: 'ConnectWorkersDown',
-    expr: `count by (job) (last_over_time(${CONNECTORS}[1d]) > 0) unless on (job) ${CONNECTORS}`,
+    // A worker that shuts down stops its connectors first, so its last samples may be 0.
+    expr: `${lastTimeOf(`${CONNECTORS} > 0`)} > ${lastTimeOf(CONNECTORS)} - 180 unless on (job) ${CONNECTORS}`,
     for: '2m',
-    summary: 'No Connect worker of $job responds',
+    summary: 'No Connect worker of the cluster $job responds',
   },
   {
     problem: 'ConnectorFailed',

@@ -227,12 +227,12 @@ groups:
           description: "A Streams application has running instances but processes nothing, because a topic that it needs is missing or has the wrong number of partitions."
           runbook: "`odradek streams describe APPLICATION` shows the cause: an input topic is missing or has gained partitions, or creating an internal topic is not allowed. Create the missing input topic, or deploy a version of the application that repartitions the input. `odradek streams check FILE` shows the partition count to use."
       - alert: KafkaConnectWorkersDown
-        expr: "count by (job) (last_over_time(kafka_connect_worker_connector_count[1d]) > 0) unless on (job) kafka_connect_worker_connector_count"
+        expr: "max by (job) (max_over_time(timestamp(kafka_connect_worker_connector_count > 0)[1d:1m])) > max by (job) (max_over_time(timestamp(kafka_connect_worker_connector_count)[1d:1m])) - 180 unless on (job) kafka_connect_worker_connector_count"
         for: 2m
         labels:
           severity: critical
         annotations:
-          summary: "No Connect worker of {{ $labels.job }} responds"
+          summary: "No Connect worker of the cluster {{ $labels.job }} responds"
           description: "Connectors are not running, because no worker of their Connect group is running."
           runbook: "Start the Connect workers. If a worker runs inside a node, check that node's log and its `connect.listener` setting. If those workers were removed permanently, delete their status topic."
       - alert: KafkaConnectorFailed
