@@ -6,7 +6,13 @@
  */
 import * as wire from '@odradek/wire/definitions';
 import type { AskOptions, Cluster } from '../cluster/cluster.ts';
-import { BrokerError, type ClientError, checkCode, throwFailures } from '../errors/errors.ts';
+import {
+  BrokerError,
+  type ClientError,
+  checkCode,
+  throwFailures,
+  UsageError,
+} from '../errors/errors.ts';
 
 const resourceTypes = {
   any: 1,
@@ -68,8 +74,9 @@ export async function describeAcls(
   filter: AclFilter,
   options: AskOptions,
 ): Promise<readonly AclEntry[]> {
+  const request = requestOf(filter);
   const answer = await cluster.retry('describing access', options, (attempt) =>
-    cluster.any(wire.describeAcls, requestOf(filter), attempt),
+    cluster.any(wire.describeAcls, request, attempt),
   );
   checkCode(answer.errorCode, 'access control entries', answer.errorMessage);
   return answer.resources.flatMap(({ acls, ...resource }) =>
@@ -101,8 +108,9 @@ export async function deleteAcls(
   filters: readonly AclFilter[],
   options: AskOptions,
 ): Promise<readonly AclEntry[]> {
+  const request = { filters: filters.map(requestOf) };
   const answer = await cluster.retry('removing access', options, (attempt) =>
-    cluster.any(wire.deleteAcls, { filters: filters.map(requestOf) }, attempt),
+    cluster.any(wire.deleteAcls, request, attempt),
   );
   const failures = new Map<string, ClientError>();
   for (const [at, { errorCode, errorMessage }] of answer.filterResults.entries()) {
@@ -115,13 +123,13 @@ export async function deleteAcls(
 
 function requestOf(filter: AclFilter) {
   return {
-    resourceTypeFilter: resourceTypes[filter.resourceType ?? 'any'],
+    resourceTypeFilter: numberOf(resourceTypes, filter.resourceType ?? 'any', 'resourceType'),
     resourceNameFilter: filter.resourceName ?? null,
-    patternTypeFilter: patternTypes[filter.patternType ?? 'any'],
+    patternTypeFilter: numberOf(patternTypes, filter.patternType ?? 'any', 'patternType'),
     principalFilter: filter.principal ?? null,
     hostFilter: filter.host ?? null,
-    operation: operations[filter.operation ?? 'any'],
-    permissionType: permissions[filter.permission ?? 'any'],
+    operation: numberOf(operations, filter.operation ?? 'any', 'operation'),
+    permissionType: numberOf(permissions, filter.permission ?? 'any', 'permission'),
   };
 }
 
@@ -167,15 +175,23 @@ function wordOf<Words extends Readonly<Record<string, number>>>(
   return 'any';
 }
 
-/** The entry with the protocol's numbers. */
+/** An unknown word would be sent as the field's default, which means another ACL or none. */
+function numberOf(words: Readonly<Record<string, number>>, word: string, field: string): number {
+  const number = Object.hasOwn(words, word) ? words[word] : undefined;
+  if (number !== undefined) return number;
+  const known = Object.keys(words).join(', ');
+  throw new UsageError(`"${word}" is not a valid ${field} of an ACL; use one of: ${known}`);
+}
+
+/** The entry with the protocol's numbers. A caller without types may leave out `patternType`. */
 export function aclCreation(entry: AclEntry) {
   return {
-    resourceType: resourceTypes[entry.resourceType],
+    resourceType: numberOf(resourceTypes, entry.resourceType, 'resourceType'),
     resourceName: entry.resourceName,
-    resourcePatternType: patternTypes[entry.patternType],
+    resourcePatternType: numberOf(patternTypes, entry.patternType ?? 'literal', 'patternType'),
     principal: entry.principal,
     host: entry.host,
-    operation: operations[entry.operation],
-    permissionType: permissions[entry.permission],
+    operation: numberOf(operations, entry.operation, 'operation'),
+    permissionType: numberOf(permissions, entry.permission, 'permission'),
   };
 }
