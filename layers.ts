@@ -229,6 +229,7 @@ export const layers: Readonly<Record<string, Layer>> = {
         'metadata',
         'metrics',
         'net',
+        'peers',
         'replicas',
         'requests',
         'security',

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { Client } from '../index.ts';
+import { Client } from '../node/index.ts';
 import { type AclEntry, aclCreation } from './acls.ts';
 
 const entry: AclEntry = {

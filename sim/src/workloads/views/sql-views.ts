@@ -254,7 +254,7 @@ class SqlViews implements RunningWorkload {
   async #mayStay(name: string): Promise<boolean> {
     if (!this.#hasSickNode || !name.startsWith(APPLICATION_PREFIX)) return false;
     const admin = this.#client.admin();
-    const [topic] = await admin.describeTopics([name], { skipMissing: true });
+    const topic = (await admin.describeTopics()).find((each) => each.name === name);
     if (topic === undefined) return false;
     const ends = await admin.listOffsets(
       topic.partitions.map(({ partition }) => ({
