@@ -13,6 +13,14 @@ const PAGES_WITH_SETTINGS = [
   'docs/iceberg/sink.md',
   'docs/reference/service-settings.md',
 ];
+const PAGES_WITH_FIGURES = [
+  'README.md',
+  'docs/deploy/sizing.md',
+  'docs/reference/performance.md',
+  'docs/schemas/serdes.md',
+  'docs/streams/patterns.md',
+  'docs/streams/performance.md',
+];
 
 /** The lists come first: pages are made of the code that imports them, which is loaded after that. */
 const files: Readonly<Record<string, () => string | Promise<string>>> = {
@@ -20,9 +28,15 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
   [`${API_FOLDER}/all.ts`]: handlersList,
   'docs/reference/apis.md': async () => (await import('./docs/apis.ts')).apisPage(),
   'docs/reference/application-loads.md': async () =>
-    (await import('./docs/application-loads.ts')).applicationLoadsPage(),
+    (await import('./docs/benchmarks.ts')).applicationLoadsPage(),
   'docs/images/application-loads.svg': async () =>
-    (await import('./docs/application-loads.ts')).applicationLoadsChart(),
+    (await import('./docs/benchmarks.ts')).applicationLoadsChart(),
+  ...Object.fromEntries(
+    PAGES_WITH_FIGURES.map((path) => [
+      path,
+      async () => (await import('./docs/benchmarks.ts')).withStoredFigures(current(path) ?? ''),
+    ]),
+  ),
   'docs/connect/problems.md': async () =>
     (await import('./docs/connect-problems.ts')).connectProblemsPage(),
   'docs/streams/version-rules.md': async () =>

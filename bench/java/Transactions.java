@@ -46,7 +46,7 @@ public class Transactions {
     }
 
     /** The start and end of the measured transactions, and their durations. */
-    private static long[] run(String bootstrap, String topic, int number, int count) {
+    private static long[] run(String bootstrap, String topic, int number, int count) throws Exception {
         Map<String, Object> settings =
                 Map.of("bootstrap.servers", bootstrap, "transactional.id", topic + "-" + number, "linger.ms", 0);
         var value = new byte[100];
@@ -58,7 +58,8 @@ public class Transactions {
                 long before = System.nanoTime();
                 if (index == 0) result[0] = before;
                 producer.beginTransaction();
-                producer.send(new ProducerRecord<>(topic, value));
+                // Without this wait, the client sometimes fails with INVALID_TXN_STATE at either broker, while its batch is incomplete.
+                producer.send(new ProducerRecord<>(topic, value)).get();
                 producer.commitTransaction();
                 result[1] = System.nanoTime();
                 if (index >= 0) result[2 + index] = result[1] - before;

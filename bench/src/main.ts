@@ -23,7 +23,7 @@ import { iceberg } from './iceberg/iceberg.ts';
 import { jobs } from './jobs/jobs.ts';
 import { links } from './links.ts';
 import { manyTopics } from './many-topics.ts';
-import type { BenchRun, Section } from './measuring/bench-run.ts';
+import { type BenchRun, FULL_RUN, QUICK_RUN, type Section } from './measuring/bench-run.ts';
 import { Measurements, type Median } from './measuring/measurements.ts';
 import { partitions } from './partitions.ts';
 import { patterns } from './patterns/patterns.ts';
@@ -80,8 +80,6 @@ const sections: readonly Section[] = [
   growth,
   streams,
 ];
-const full = { rounds: 3, divisor: 2 };
-const quick = { rounds: 1, divisor: 20 };
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
@@ -130,10 +128,10 @@ const measured = new Measurements();
 const run: BenchRun = {
   kinds,
   measured,
-  ...(values.quick ? quick : full),
+  ...(values.quick ? QUICK_RUN : FULL_RUN),
   ...(values.rounds === undefined ? {} : { rounds: Number(values.rounds) }),
   cases: words,
-  storedOrigin: extended?.origin,
+  isStored: values.store,
   say: (line) => console.log(`  ${line}`),
   skip: (what, why) => notMeasured.push(`${what}: ${why}`),
 };

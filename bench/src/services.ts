@@ -10,7 +10,7 @@ import { Client } from '@odradek/client';
 import { type BrokerNode, eventually, freePort, startNode } from '@odradek/interop';
 import { SqlClient } from '@odradek/sql';
 import type { BenchRun, Section } from './measuring/bench-run.ts';
-import { cpuSecondsOfAll, familyOf, residentMb } from './measuring/process-cost.ts';
+import { cpuSeconds, familyOf, residentMb } from './measuring/process-cost.ts';
 
 interface Service {
   readonly name: string;
@@ -66,19 +66,22 @@ async function runServices(run: BenchRun): Promise<void> {
   }
   await delay(SETTLE_MS / run.divisor);
   const started = Array.from(nodes, ([name, { pid }]) => {
-    const pids = familyOf(pid);
-    return { name: `idle node with ${name}`, pids, cpuBefore: cpuSecondsOfAll(pids) };
+    const cpuBefore = new Map(familyOf(pid).map((each) => [each, cpuSeconds(each)]));
+    return { name: `idle node with ${name}`, pid, cpuBefore };
   });
   const idleMs = IDLE_MS / run.divisor;
   await delay(idleMs);
-  for (const { name, pids, cpuBefore } of started) {
+  for (const { name, pid, cpuBefore } of started) {
     const add = (unit: string, value: number): void =>
       run.measured.add('odradek', { name, unit, better: 'lower' }, value);
-    const megabytes = pids.reduce((sum, pid) => sum + residentMb(pid), 0);
-    assert.ok(megabytes > 0, `a process of the ${name} has ended during the measurement`);
+    // An idle SQL engine ends meanwhile, so only the processes that remain are counted.
+    const pids = familyOf(pid);
+    const sumOf = (value: (each: number) => number): number =>
+      pids.reduce((sum, each) => sum + value(each), 0);
+    const usedSeconds = sumOf((each) => cpuSeconds(each) - (cpuBefore.get(each) ?? 0));
     add('processes', pids.length);
-    add('MB', megabytes);
-    add('% of a core', ((cpuSecondsOfAll(pids) - cpuBefore) / (idleMs / 1000)) * 100);
+    add('MB', sumOf(residentMb));
+    add('% of a core', (usedSeconds / (idleMs / 1000)) * 100);
   }
 }
 

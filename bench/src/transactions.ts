@@ -7,8 +7,10 @@ import { type BenchRun, inTurns, type Section, startNodes } from './measuring/be
 import { javaProgram } from './measuring/java-program.ts';
 import { cpuSeconds } from './measuring/process-cost.ts';
 
-const COUNT_FULL = 40_000;
-const producerCounts = [1, 8] as const;
+/** For each producer, before it is divided by the run's divisor. */
+const TRANSACTION_COUNT = 5000;
+/** The larger load is first, since it also warms the broker up. */
+const producerCounts = [8, 1] as const;
 
 export const transactions: Section = {
   name: 'transactions',
@@ -22,13 +24,12 @@ async function runTransactions(run: BenchRun): Promise<void> {
     flags: ['-Xmx512m'],
   });
   if (program === undefined) return;
-  const count = Math.floor(COUNT_FULL / run.divisor);
+  const each = Math.floor(TRANSACTION_COUNT / run.divisor);
   await using started = await startNodes(run);
   await inTurns(run, started.nodes, async ({ kind, bootstrap, pid }, round) => {
     for (const producers of producerCounts) {
       const topic = `transactions-${round}-${producers}`;
       await createTopics(bootstrap, [topic]);
-      const each = Math.floor(count / producers);
       const args = [bootstrap, topic, String(each), String(producers)];
       const cpuBefore = cpuSeconds(pid);
       const printed = await program(args);

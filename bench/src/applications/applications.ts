@@ -16,7 +16,7 @@ import { SECONDS } from './method.ts';
 import { CASE_WORDS, type Case, planOf } from './plan.ts';
 import { hasFloor, replicatedFloor } from './replicated-floor.ts';
 import type { Servers } from './servers.ts';
-import { newPartHead, type PartHead, storeSteps } from './stored-run.ts';
+import { storeSteps } from './stored-run.ts';
 import { type ClientProgram, Trial } from './trial.ts';
 
 /** What all cases of a run share. */
@@ -25,8 +25,6 @@ interface Tools {
   readonly rawload: string;
   readonly floor: string | undefined;
   readonly hasPerf: boolean;
-  /** Undefined if the run is not stored. */
-  readonly part: PartHead | undefined;
 }
 
 const EVENT_COUNT = 20_000;
@@ -69,7 +67,6 @@ async function toolsFor(run: BenchRun, cases: readonly Case[]): Promise<Tools | 
     rawload: rawload.value,
     floor: await floorProgram(run),
     hasPerf: noPerf === undefined,
-    part: run.storedOrigin && newPartHead(run.storedOrigin, run),
   };
 }
 
@@ -111,7 +108,7 @@ async function runOnNewBrokers(run: BenchRun, cases: readonly Case[], tools: Too
       trials.push(trial);
     }
     const steps = await measure(run, one, trials, tools);
-    if (tools.part !== undefined) storeSteps(tools.part, steps);
+    if (run.isStored) storeSteps(steps);
   }
 }
 

@@ -3,7 +3,6 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Client } from '@odradek/client';
 import { type BrokerNode, type NodeKind, startNode } from '@odradek/interop';
 import type { Measurements } from './measurements.ts';
-import type { Origin } from './origin.ts';
 
 export interface BenchRun {
   /** The brokers to measure, in this order. */
@@ -15,12 +14,16 @@ export interface BenchRun {
   readonly divisor: number;
   /** The selected cases of a section; empty for all. */
   readonly cases: readonly string[];
-  /** Set if the figures are stored. The section "applications" then stores its single steps too. */
-  readonly storedOrigin: Origin | undefined;
+  /** Whether the figures are stored. The section "applications" then stores its single steps too. */
+  readonly isStored: boolean;
   say(line: string): void;
   /** Records that something cannot be measured on this machine. */
   skip(what: string, why: string): void;
 }
+
+/** A stored run has this divisor. */
+export const FULL_RUN = { rounds: 3, divisor: 2 } as const;
+export const QUICK_RUN = { rounds: 1, divisor: 20 } as const;
 
 export interface Section {
   readonly name: string;
@@ -49,6 +52,8 @@ export async function inTurns(
   nodes: readonly BrokerNode[],
   once: (node: BrokerNode, round: number) => Promise<void>,
 ): Promise<void> {
+  // A node that is paused before it has registered ends after `initial.broker.registration.timeout.ms`.
+  for (const node of nodes) await whenCounted(node);
   for (let round = 0; round < run.rounds; round++) {
     for (const node of nodes) {
       const others = nodes.filter((other) => other !== node);

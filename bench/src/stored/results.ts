@@ -13,7 +13,7 @@ import {
 } from '../measuring/measurements.ts';
 import type { Origin } from '../measuring/origin.ts';
 
-interface StoredFigure extends Quantity {
+export interface StoredFigure extends Quantity {
   /** The arguments of `npm run bench` that have measured it. */
   readonly part: string;
   readonly rounds: Readonly<Partial<Record<Subject, readonly number[]>>>;

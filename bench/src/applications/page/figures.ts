@@ -1,6 +1,7 @@
 /** What the page and its chart say about a stored run. */
 import type { NodeKind } from '@odradek/interop';
-import { median, type Subject } from '../../measuring/measurements.ts';
+import { type Spread, spreadOfValues } from '../../manual/cells.ts';
+import type { Subject } from '../../measuring/measurements.ts';
 import type { StepResult } from '../load-program.ts';
 import { isHeld } from '../method.ts';
 import type { StoredRun, StoredStep } from '../stored-run.ts';
@@ -19,16 +20,9 @@ const BUSY_MACHINE = 0.75;
 
 export type Selection = Partial<Omit<StoredStep, 'result'>>;
 
-export interface Spread {
-  readonly median: number;
-  readonly least: number;
-  readonly most: number;
-}
-
 export function stepsOf(run: StoredRun, wanted: Selection): StoredStep[] {
-  const steps = run.flatMap((part) => part.steps);
   const conditions = Object.entries(wanted);
-  return steps.filter((step) => conditions.every(([key, is]) => Reflect.get(step, key) === is));
+  return run.filter((step) => conditions.every(([key, is]) => Reflect.get(step, key) === is));
 }
 
 /** Undefined if the records of any round were late, or the figure was not measured. */
@@ -38,7 +32,7 @@ export function spreadOf(
 ): Spread | undefined {
   const values = steps.flatMap(({ result }) => result?.[field] ?? []);
   if (values.length === 0 || values.length < steps.length) return undefined;
-  return { median: median(values), least: Math.min(...values), most: Math.max(...values) };
+  return spreadOfValues(values);
 }
 
 /** 0 if no step was held. */
@@ -47,14 +41,13 @@ export function heldRate(steps: readonly StoredStep[]): number {
 }
 
 /** What was exhausted in the first step above the held rate. */
-export function limitOf(run: StoredRun, steps: readonly StoredStep[]): string {
+export function limitOf(steps: readonly StoredStep[], machineCores: number): string {
   const held = heldRate(steps);
   const [next] = steps.filter(({ rate }) => rate > held).toSorted((a, b) => a.rate - b.rate);
   if (next?.result === undefined) return 'late records';
   const { brokerCores, clientCores } = next.result;
   const cores = `${brokerCores.toFixed(1)} + ${clientCores.toFixed(1)}`;
   if (next.kind === 'odradek' && brokerCores >= BUSY_THREAD) return `its thread (${cores})`;
-  const machineCores = run.find((part) => part.steps.includes(next))?.machine.cores ?? 0;
   if (brokerCores + clientCores < BUSY_MACHINE * machineCores) return `delays (${cores})`;
   return `${clientCores > brokerCores ? 'the clients' : 'the broker'} (${cores})`;
 }

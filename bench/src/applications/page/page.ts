@@ -1,13 +1,14 @@
 /** The text of `docs/reference/application-loads.md`, from a stored run. It has only what was measured. */
+import { type Column, ranged, rounded, type Spread, table } from '../../manual/cells.ts';
 import { SUBJECTS, type Subject } from '../../measuring/measurements.ts';
+import type { Origin } from '../../measuring/origin.ts';
 import type { StepResult } from '../load-program.ts';
 import { applicationLoads, CLIENTS } from '../loads.ts';
 import { COUNT_UNITS, P99_MS_MAX } from '../method.ts';
 import { SIZES } from '../plan.ts';
 import type { StoredRun, StoredStep } from '../stored-run.ts';
-import { type Column, ranged, table, whole } from './cells.ts';
 import { heldRate, KIND_NAMES, limitOf, type Selection, spreadOf, stepsOf } from './figures.ts';
-import { introduction, methodSection } from './method-text.ts';
+import { methodSection } from './method-text.ts';
 
 /** The steps of one load. */
 type Row = Readonly<Record<Subject, readonly StoredStep[]>> & { readonly load: string };
@@ -28,35 +29,37 @@ const LOAD: Column<{ readonly load: string }> = {
   cell: ({ load }) => load,
 };
 
-export function applicationLoadsLines(run: StoredRun): string[] {
+export function applicationLoadsLines(run: StoredRun, origin: Origin): string[] {
   return [
-    ...introduction(run),
-    ...sustainedSection(run),
+    'In these benchmarks, real clients send keyed JSON events of about 500 bytes while consumer groups read them. The clients and the brokers',
+    'share one small machine, so the p99 varies between runs. [Performance](performance.md) names that machine and the measured versions,',
+    'and [explains what limits these figures](performance.md#application-loads). `npm run bench -- applications` repeats the measurements.',
+    ...sustainedSection(run, origin.machine.cores),
     ...fixedSection(run),
     ...countsSection(run),
     ...methodSection(run),
   ];
 }
 
-function sustainedSection(run: StoredRun): string[] {
+function sustainedSection(run: StoredRun, cores: number): string[] {
   const rows = pairedRows(run, { measurement: 'sustained', client: 'franz-go', size: 'one-node' });
   if (rows.length === 0) return [];
   const ratio = ({ apache, odradek }: Row): string =>
     heldRate(apache) === 0 ? '–' : (heldRate(odradek) / heldRate(apache)).toFixed(1);
   const columns: Column<Row>[] = [
     LOAD,
-    { title: 'records/s: Apache Kafka', cell: ({ apache }) => whole(heldRate(apache)) },
-    { title: 'Odradek', cell: ({ odradek }) => whole(heldRate(odradek)) },
+    { title: 'records/s: Apache Kafka', cell: ({ apache }) => rounded(heldRate(apache)) },
+    { title: 'Odradek', cell: ({ odradek }) => rounded(heldRate(odradek)) },
     { title: 'times better', cell: ratio },
-    { title: 'limit: Apache Kafka', isText: true, cell: ({ apache }) => limitOf(run, apache) },
-    { title: 'Odradek', isText: true, cell: ({ odradek }) => limitOf(run, odradek) },
+    { title: 'limit: Apache Kafka', isText: true, cell: ({ apache }) => limitOf(apache, cores) },
+    { title: 'Odradek', isText: true, cell: ({ odradek }) => limitOf(odradek, cores) },
   ];
   return [
     '',
     '## Highest rate',
     '',
-    `The highest rate with a p99 below ${P99_MS_MAX} ms, with franz-go on one node. The limit is what the next step ran out of, with the`,
-    'cores that the broker and the clients used in it. "Delays" means that CPU time was left.',
+    `The table shows the highest rate at which the p99 stays below ${P99_MS_MAX} ms, with franz-go on one node. The column *limit* says who ran out of CPU`,
+    'at the next higher rate, followed by the cores that the broker and the clients used at that rate. "Delays" means that the p99 was too high although CPU time was left.',
     '',
     '![p99 against the rate, for each load](../images/application-loads.svg)',
     '',
@@ -66,7 +69,7 @@ function sustainedSection(run: StoredRun): string[] {
 
 function fixedSection(run: StoredRun): string[] {
   const figure = (subject: Subject, field: keyof StepResult) => (row: Row) =>
-    row[subject].length === 0 ? undefined : ranged(spreadOf(row[subject], field));
+    row[subject].length === 0 ? undefined : rangedOrLate(spreadOf(row[subject], field));
   const share = (field: keyof StepResult) => (row: Row) => {
     const [ours, theirs] = [spreadOf(row.odradek, field), spreadOf(row.apache, 'cpuUsPerRecord')];
     return ours && theirs ? (ours.median / theirs.median).toFixed(2) : '–';
@@ -74,7 +77,7 @@ function fixedSection(run: StoredRun): string[] {
   const ourP99 = ({ apache, odradek }: Row): string => {
     const [ours, theirs] = [spreadOf(odradek, 'p99Ms'), spreadOf(apache, 'p99Ms')];
     const isBehind = (ours?.median ?? Infinity) > (theirs?.median ?? Infinity);
-    return isBehind ? `**${ranged(ours)}**` : ranged(ours);
+    return isBehind ? `**${rangedOrLate(ours)}**` : rangedOrLate(ours);
   };
   const columns: Column<Row>[] = [
     LOAD,
@@ -96,8 +99,8 @@ function fixedSection(run: StoredRun): string[] {
     '',
     '## CPU and latency at a fixed rate',
     '',
-    'Medians, with the range of the rounds in brackets. A busy broker receives larger requests, which lowers its CPU time per record.',
-    '"Share" is Odradek\'s CPU time as a share of Apache Kafka\'s, and "kernel alone" the part of that share that it spends in the kernel.',
+    'Each figure is a median, with the range of the rounds in brackets. A busy broker receives larger requests, which lowers its CPU time per record.',
+    '"Share" is Odradek\'s CPU time as a share of Apache Kafka\'s, and "kernel alone" is the part of that share that Odradek spends in the kernel.',
     'A **bold** p99 is higher than Apache Kafka\'s. "Late" means that a round fell more than 20 seconds behind.',
     ...tables,
   ];
@@ -115,8 +118,7 @@ function countsSection(run: StoredRun): string[] {
   if (rows.length === 0) return [];
   const count = (steps: readonly StoredStep[], field: keyof StepResult): string | undefined => {
     const median = spreadOf(steps, field)?.median;
-    if (median === undefined) return undefined;
-    return median < 10 ? String(Number(median.toPrecision(2))) : whole(median);
+    return median === undefined ? undefined : rounded(median);
   };
   type CountsRow = (typeof rows)[number];
   const columns: Column<CountsRow>[] = [
@@ -138,6 +140,10 @@ function countsSection(run: StoredRun): string[] {
     '',
     ...table(columns, rows),
   ];
+}
+
+function rangedOrLate(spread: Spread | undefined): string {
+  return spread === undefined ? 'late' : ranged(spread);
 }
 
 /** Of the loads that were measured with both brokers. */
