@@ -1,8 +1,8 @@
 /** The figures of the manual, from the stored run of the benchmark. */
 import assert from 'node:assert/strict';
-import { latencyChart } from '../../bench/src/applications/page/chart.ts';
-import { applicationLoadsLines } from '../../bench/src/applications/page/page.ts';
 import { readStoredRun } from '../../bench/src/applications/stored-run.ts';
+import { latencyChart } from '../../bench/src/manual/applications/chart.ts';
+import { applicationLoadsLines } from '../../bench/src/manual/applications/page.ts';
 import { withFigures } from '../../bench/src/manual/pages.ts';
 import { type Results, readResults } from '../../bench/src/stored/results.ts';
 import { pageOf } from './page.ts';

@@ -7,7 +7,7 @@ import { type Column, ranged, rounded, spreadOfValues, table } from './cells.ts'
 export type Block = (run: Results) => readonly string[];
 
 /** A row of a table. The numbers are those of the rounds. */
-export interface Comparison extends Pick<StoredFigure, 'unit' | 'better'> {
+interface Comparison extends Pick<StoredFigure, 'unit' | 'better'> {
   readonly label: string;
   readonly ours: readonly number[];
   readonly theirs: readonly number[] | undefined;
@@ -111,7 +111,7 @@ export function timesBetter({ better, ours, theirs }: Comparison): string | unde
   return ratio < 1 ? `**${rounded(ratio)}**` : rounded(ratio);
 }
 
-export function withRange(rounds: readonly number[]): string {
+function withRange(rounds: readonly number[]): string {
   return ranged(spreadOfValues(rounds));
 }
 

@@ -1,8 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { StepResult } from '../../applications/load-program.ts';
+import {
+  parseRun,
+  runText,
+  type StoredRun,
+  type StoredStep,
+  withSteps,
+} from '../../applications/stored-run.ts';
 import { currentOrigin } from '../../measuring/origin.ts';
-import type { StepResult } from '../load-program.ts';
-import { parseRun, runText, type StoredRun, type StoredStep, withSteps } from '../stored-run.ts';
 import { applicationLoadsLines } from './page.ts';
 
 const result: StepResult = {

@@ -1,12 +1,13 @@
 /** The text of `docs/reference/application-loads.md`, from a stored run. It has only what was measured. */
-import { type Column, ranged, rounded, type Spread, table } from '../../manual/cells.ts';
+
+import type { StepResult } from '../../applications/load-program.ts';
+import { applicationLoads, CLIENTS } from '../../applications/loads.ts';
+import { COUNT_UNITS, P99_MS_MAX } from '../../applications/method.ts';
+import { SIZES } from '../../applications/plan.ts';
+import type { StoredRun, StoredStep } from '../../applications/stored-run.ts';
 import { SUBJECTS, type Subject } from '../../measuring/measurements.ts';
 import type { Origin } from '../../measuring/origin.ts';
-import type { StepResult } from '../load-program.ts';
-import { applicationLoads, CLIENTS } from '../loads.ts';
-import { COUNT_UNITS, P99_MS_MAX } from '../method.ts';
-import { SIZES } from '../plan.ts';
-import type { StoredRun, StoredStep } from '../stored-run.ts';
+import { type Column, ranged, rounded, type Spread, table } from '../cells.ts';
 import { heldRate, KIND_NAMES, limitOf, type Selection, spreadOf, stepsOf } from './figures.ts';
 import { methodSection } from './method-text.ts';
 

@@ -1,8 +1,8 @@
 /** An SVG with one panel for each load: the p99 of both brokers against the rate, on logarithmic axes. */
 import type { NodeKind } from '@odradek/interop';
-import { applicationLoads } from '../loads.ts';
-import { P99_MS_MAX } from '../method.ts';
-import type { StoredRun, StoredStep } from '../stored-run.ts';
+import { applicationLoads } from '../../applications/loads.ts';
+import { P99_MS_MAX } from '../../applications/method.ts';
+import type { StoredRun, StoredStep } from '../../applications/stored-run.ts';
 import { KIND_NAMES, KINDS, stepsOf } from './figures.ts';
 
 const COLUMNS = 3;

@@ -1,10 +1,11 @@
 /** What the page says about how its figures were measured. */
-import { type Column, table } from '../../manual/cells.ts';
+
+import { type ApplicationLoad, applicationLoads } from '../../applications/loads.ts';
+import { QUIET_CORES, RATE_FACTOR, roundSeconds, SECONDS } from '../../applications/method.ts';
+import type { StoredRun } from '../../applications/stored-run.ts';
 import { FULL_RUN } from '../../measuring/bench-run.ts';
 import { median } from '../../measuring/measurements.ts';
-import { type ApplicationLoad, applicationLoads } from '../loads.ts';
-import { QUIET_CORES, RATE_FACTOR, roundSeconds, SECONDS } from '../method.ts';
-import type { StoredRun } from '../stored-run.ts';
+import { type Column, table } from '../cells.ts';
 import { stepsOf } from './figures.ts';
 
 const CONDITIONS = {

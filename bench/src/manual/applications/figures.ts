@@ -1,10 +1,10 @@
 /** What the page and its chart say about a stored run. */
 import type { NodeKind } from '@odradek/interop';
-import { type Spread, spreadOfValues } from '../../manual/cells.ts';
+import type { StepResult } from '../../applications/load-program.ts';
+import { isHeld } from '../../applications/method.ts';
+import type { StoredRun, StoredStep } from '../../applications/stored-run.ts';
 import type { Subject } from '../../measuring/measurements.ts';
-import type { StepResult } from '../load-program.ts';
-import { isHeld } from '../method.ts';
-import type { StoredRun, StoredStep } from '../stored-run.ts';
+import { type Spread, spreadOfValues } from '../cells.ts';
 
 export const KINDS: readonly NodeKind[] = ['apache', 'odradek'];
 export const KIND_NAMES: Readonly<Record<Subject, string>> = {
