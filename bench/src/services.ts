@@ -15,6 +15,8 @@ import { cpuSeconds, familyOf, residentMb } from './measuring/process-cost.ts';
 interface Service {
   readonly name: string;
   readonly listener?: string;
+  /** Of the idle node, with the broker's own. A service that has crashed must not pass for a small one. */
+  readonly processCount: number;
   readonly use?: (url: string, node: BrokerNode) => Promise<unknown>;
 }
 
@@ -28,23 +30,31 @@ const WAIT = { timeoutMs: 120_000, pauseMs: 200 };
 const COUNT_QUERY = `SELECT item, count(*)::int AS n FROM ${TOPIC} GROUP BY item`;
 
 const all: readonly Service[] = [
-  { name: 'no service' },
-  { name: 'schema registry', listener: 'schema.registry.listener', use: registerSchemas },
-  { name: 'Connect', listener: 'connect.listener', use: copyToFile },
-  { name: 'Iceberg sink', listener: 'connect.listener', use: copyToTable },
+  { name: 'no service', processCount: 1 },
+  {
+    name: 'schema registry',
+    processCount: 1,
+    listener: 'schema.registry.listener',
+    use: registerSchemas,
+  },
+  { name: 'Connect', processCount: 2, listener: 'connect.listener', use: copyToFile },
+  { name: 'Iceberg sink', processCount: 2, listener: 'connect.listener', use: copyToTable },
   {
     name: 'SQL',
+    processCount: 2,
     listener: 'sql.listener',
     use: (url) => new SqlClient({ url }).query(COUNT_QUERY),
   },
-  { name: 'SQL with a view', listener: 'sql.listener', use: createView },
+  { name: 'SQL with a view', processCount: 3, listener: 'sql.listener', use: createView },
   {
     name: 'HTTP gateway',
+    processCount: 2,
     listener: 'gateway.listener',
     use: (url) => call('POST', `${url}/topics/${TOPIC}`, { records: [{ value: 1 }] }),
   },
   {
     name: 'web console',
+    processCount: 2,
     listener: 'console.listener',
     use: (url) => call('POST', `${url}/api/overview`, {}),
   },
@@ -59,23 +69,24 @@ export const services: Section = {
 async function runServices(run: BenchRun): Promise<void> {
   if (!run.kinds.includes('odradek')) return run.skip('services', 'only Odradek has them');
   await using stack = new AsyncDisposableStack();
-  const nodes = new Map<string, BrokerNode>();
+  const nodes = new Map<Service, BrokerNode>();
   for (const service of all) {
-    nodes.set(service.name, await startWith(stack, service));
+    nodes.set(service, await startWith(stack, service));
     run.say(`started a node with ${service.name}`);
   }
   await delay(SETTLE_MS / run.divisor);
-  const started = Array.from(nodes, ([name, { pid }]) => {
+  const started = Array.from(nodes, ([{ name, processCount }, { pid }]) => {
     const cpuBefore = new Map(familyOf(pid).map((each) => [each, cpuSeconds(each)]));
-    return { name: `idle node with ${name}`, pid, cpuBefore };
+    return { name: `idle node with ${name}`, processCount, pid, cpuBefore };
   });
   const idleMs = IDLE_MS / run.divisor;
   await delay(idleMs);
-  for (const { name, pid, cpuBefore } of started) {
+  for (const { name, processCount, pid, cpuBefore } of started) {
     const add = (unit: string, value: number): void =>
       run.measured.add('odradek', { name, unit, better: 'lower' }, value);
     // An idle SQL engine ends meanwhile, so only the processes that remain are counted.
     const pids = familyOf(pid);
+    assert.ok(pids.length >= processCount, `a process of the ${name} has ended`);
     const sumOf = (value: (each: number) => number): number =>
       pids.reduce((sum, each) => sum + value(each), 0);
     const usedSeconds = sumOf((each) => cpuSeconds(each) - (cpuBefore.get(each) ?? 0));

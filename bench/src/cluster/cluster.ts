@@ -44,6 +44,7 @@ export const cluster: Section = {
 
 async function runCluster(run: BenchRun): Promise<void> {
   const chosen = cases.filter(({ name }) => run.cases.length === 0 || run.cases.includes(name));
+  const failed: string[] = [];
   for (const one of chosen) {
     for (const kind of run.kinds) {
       try {
@@ -51,9 +52,10 @@ async function runCluster(run: BenchRun): Promise<void> {
       } catch (error) {
         // The other cases still run.
         console.error(error);
-        const [why = ''] = String(error).split('\n');
-        run.skip(`cluster ${one.name}, ${kind}`, why.slice(0, 200));
+        failed.push(`${one.name} on ${kind}`);
       }
     }
   }
+  // The figures of a failed section are not stored, so no table lacks one side in silence.
+  if (failed.length > 0) throw new Error(`these cases failed: ${failed.join(', ')}`);
 }
