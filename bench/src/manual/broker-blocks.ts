@@ -131,7 +131,7 @@ export const brokerBlocks: Readonly<Record<string, Block>> = {
   transactions: besideKafka(() => transactions),
   cluster: besideKafka(() => cluster),
   failover: besideKafka(() => failover),
-  partitions,
+  partitions: besideKafka(partitionRows),
   'broker-memory': brokerMemory,
   controller,
 };
@@ -145,25 +145,27 @@ function kafkaOf({ origin }: Results): string {
 }
 
 /** The limit of open files decides how many partitions the benchmark creates. */
-function partitionCountOf(run: Results): number {
-  return Number(namesOf(run, /^cluster, (\d+) partitions: /)[0]);
+function partitionCountsOf(run: Results): number[] {
+  return namesOf(run, /^cluster, (\d+) partitions: /)
+    .map(Number)
+    .toSorted((a, b) => a - b);
 }
 
-function partitions(run: Results): string[] {
-  const count = partitionCountOf(run);
-  const rows = Object.entries(partitionEvents).map(
-    ([name, label]): RowName => [label, `cluster, ${count} partitions: ${name}`],
+function partitionRows(run: Results): RowName[] {
+  return Object.entries(partitionEvents).flatMap(([name, label]) =>
+    partitionCountsOf(run).map(
+      (count): RowName => [
+        `${label} (${rounded(count)} partitions)`,
+        `cluster, ${count} partitions: ${name}`,
+      ],
+    ),
   );
-  return [
-    `The three nodes have ${rounded(count)} partitions, with three replicas each.`,
-    '',
-    ...comparisonLines(kafkaOf(run), comparisons(run, rows)),
-  ];
 }
 
 function brokerMemory(run: Results): string[] {
   const idleMb = valueOf(run, 'idle', 'MB');
-  const count = partitionCountOf(run);
+  // With few partitions, each of them takes the most memory, which is the safer figure to plan with.
+  const count = Math.min(...partitionCountsOf(run));
   const wideMb = valueOf(run, `cluster, ${count} partitions: idle, the largest node`, 'MB');
   const rows = [
     ['a broker under load', valueOf(run, 'memory after the raw loads', 'MB')],

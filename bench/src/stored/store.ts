@@ -19,6 +19,7 @@ const parts: readonly string[] = [
   'shares --rounds 1',
   'cluster throughput failover',
   'cluster wide',
+  'cluster widest',
   'controller brokers controllers rack --alone --rounds 1',
   'clients --alone',
   'serdes --alone',
