@@ -16,6 +16,13 @@ const services = [
   { name: 'link', settings: linkSettings },
 ];
 
+const REFUSED_HEADING = [
+  'Odradek refuses these settings of the corresponding Java plugin, unless they have the accepted value:',
+  '',
+  '| setting | accepted value | why, or what to do instead |',
+  '|---|---|---|',
+];
+
 /** Instead of a name, a type stands for all built-in plugins of that type. */
 export function withSettings(page: string): string {
   return page.replaceAll(
@@ -48,21 +55,19 @@ function tableOf({
 }: Pick<Plugin, 'settings' | 'unsupported'>): string[] {
   const rows = Object.entries(settings).map(([name, setting]) => rowOf(name, setting));
   const refused = Array.from(
-    Map.groupBy(Object.entries(unsupported), ([, refusal]) => refusalText(refusal)),
-    ([text, entries]) => `- ${entries.map(([name]) => code(name)).join(', ')}${text}`,
+    Map.groupBy(Object.entries(unsupported), ([, refusal]) => refusalCells(refusal)),
+    ([cells, entries]) => `| ${entries.map(([name]) => code(name)).join(', ')} | ${cells} |`,
   );
   return [
     ...(rows.length > 0 ? ['| setting | default | meaning |', '|---|---|---|', ...rows, ''] : []),
-    ...(refused.length > 0
-      ? ["These settings of Java's plugin are refused:", '', ...refused, '']
-      : []),
+    ...(refused.length > 0 ? [...REFUSED_HEADING, ...refused, ''] : []),
   ];
 }
 
-function refusalText(refusal: NonNullable<Plugin['unsupported']>[string]): string {
-  if (typeof refusal === 'string') return `: ${refusal}`;
+function refusalCells(refusal: NonNullable<Plugin['unsupported']>[string]): string {
+  if (typeof refusal === 'string') return `none | ${refusal}`;
   const [value = ''] = refusal.unless;
-  return `, unless ${value === '' ? 'empty' : code(value)}: ${refusal.reason}`;
+  return `${value === '' ? 'empty' : code(value)} | ${refusal.reason}`;
 }
 
 function rowOf(name: string, { default: fallback, documentation, choices }: Setting): string {

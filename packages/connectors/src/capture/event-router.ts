@@ -70,7 +70,7 @@ export const eventRouter = transform({
     'table.field.event.schema.version':
       'put the column in a header with table.fields.additional.placement',
     'table.json.payload.null.behavior': {
-      reason: 'an expanded payload keeps its nulls',
+      reason: 'null fields are always kept when a JSON payload is expanded',
       unless: ['optional_bytes'],
     },
   },

@@ -22,18 +22,21 @@ export function withNewerNames(properties: Properties): Properties {
 export const only = (value: string, reason: string) => ({ reason, unless: [value] });
 
 const WHOLE_TABLES =
-  'the first snapshot reads all rows of all captured tables; to read fewer, use snapshot.mode=no_data and request a snapshot with a signal';
+  'the initial snapshot always reads all rows of all captured tables; to read fewer, set snapshot.mode=no_data and request an incremental snapshot';
 const NO_CLASSES = 'Java classes cannot be loaded';
-const NO_TYPES = 'schemas do not name SQL types';
-const USE_ROUTER = 'use the transform RegexRouter';
+const NO_TYPES = 'the schemas of events do not include the SQL types of the columns';
+const USE_ROUTER = 'rename the topics with the transform RegexRouter instead';
 
 export const unsupportedInCapture = {
   'snapshot.select.statement.overrides': WHOLE_TABLES,
   'snapshot.include.collection.list': WHOLE_TABLES,
-  'skip.messages.without.change': only('false', 'every update is an event'),
+  'skip.messages.without.change': only(
+    'false',
+    'every update produces an event, even if no captured column has changed',
+  ),
   'column.propagate.source.type': NO_TYPES,
   'datatype.propagate.source.type': NO_TYPES,
-  'field.name.adjustment.mode': only('none', 'fields have the names of their columns'),
+  'field.name.adjustment.mode': only('none', 'each field always has the exact name of its column'),
   'topic.naming.strategy': {
     reason: USE_ROUTER,
     unless: ['Default', 'Schema'].map((kind) => `io.debezium.schema.${kind}TopicNamingStrategy`),

@@ -174,13 +174,14 @@ export const icebergSettings = {
 
 export type IcebergConfig = ConfigOf<typeof icebergSettings>;
 
-const oneTable = 'each topic has one table. Route records to topics with SQL';
+const oneTable =
+  'the sink writes each topic to one table. To fill several tables, first split the topic with CREATE STREAM';
 const onlyRest = { reason: 'use iceberg.catalog.type=rest or hadoop', unless: [''] };
 
 export const unsupportedSettings = {
   'iceberg.tables.dynamic-enabled': { reason: oneTable, unless: ['false'] },
   'iceberg.tables.route-field': oneTable,
-  'iceberg.table.*': 'use a separate connector for a table that needs its own settings',
+  'iceberg.table.*': 'if one table needs different settings, create a separate connector for it',
   'iceberg.tables.default-id-columns': 'rows are identified by the keys of their records',
   'iceberg.tables.cdc-field': 'change events are recognized by their structure',
   'iceberg.tables.default-commit-branch': {
@@ -188,18 +189,22 @@ export const unsupportedSettings = {
     unless: ['main'],
   },
   'iceberg.catalog.catalog-impl': onlyRest,
-  'basic.auth.credentials.source': { reason: 'use basic.auth.user.info', unless: ['USER_INFO'] },
+  'basic.auth.credentials.source': {
+    reason: 'give the credentials in basic.auth.user.info',
+    unless: ['USER_INFO'],
+  },
   'schema.registry.ssl.truststore.type': {
     reason: 'convert the truststore to PEM',
     unless: ['PEM'],
   },
   ...unsupportedStoreSettings,
-  'iceberg.catalog.s3.sse.*': 'set the default encryption of the bucket',
+  'iceberg.catalog.s3.sse.*': 'configure default encryption on the bucket instead',
   'iceberg.catalog.s3.remote-signing-enabled': {
-    reason: 'use vended credentials',
+    reason: 'let the catalog issue temporary credentials for the table instead',
     unless: ['false'],
   },
-  'iceberg.catalog.client.assume-role.*': "give the role to the worker's own credentials",
+  'iceberg.catalog.client.assume-role.*':
+    'run the worker with AWS credentials that already have the role',
 };
 
 /** The first three are read from the properties. The others concern only the workings of Apache's sink. */

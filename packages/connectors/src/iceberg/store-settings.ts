@@ -37,14 +37,15 @@ export const storeSettings = {
   ),
 };
 
-const ofBucket = 'set the default encryption of the bucket';
+const ofBucket = 'configure default encryption on the bucket instead';
 
 export const unsupportedStoreSettings = {
   'iceberg.catalog.gcs.encryption-key': ofBucket,
   'iceberg.catalog.gcs.decryption-key': ofBucket,
   'iceberg.catalog.gcs.user-project': 'use a bucket without Requester Pays',
-  'iceberg.catalog.gcs.impersonate.*': "give the service account to the worker's own login",
-  'iceberg.catalog.adls.token-credential-provider': 'use a key or a shared access signature',
+  'iceberg.catalog.gcs.impersonate.*': 'let the worker itself log in as that service account',
+  'iceberg.catalog.adls.token-credential-provider':
+    'use an account key or a shared access signature',
 };
 
 /** The first two end with an account, and are read from the properties. No request needs a project. */

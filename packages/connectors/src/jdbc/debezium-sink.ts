@@ -43,7 +43,7 @@ export const debeziumJdbcSink = sinkConnector({
     'collection.naming.strategy': JAVA,
     'table.naming.strategy': JAVA,
     'column.naming.strategy': JAVA,
-    'database.time_zone': { reason: 'it is called use.time.zone', unless: ['UTC'] },
+    'database.time_zone': { reason: 'set use.time.zone instead', unless: ['UTC'] },
   },
   otherSettings: [
     'connection.pool.*',

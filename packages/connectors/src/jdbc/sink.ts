@@ -10,8 +10,14 @@ export const jdbcSink = sinkConnector({
   settings: sinkSettings,
   unsupported: {
     'timestamp.fields.list': { reason: 'use the transform TimestampConverter', unless: [''] },
-    'topics.to.tables.mapping': { reason: 'use the transform RegexRouter', unless: [''] },
-    'table.name.normalize': { reason: 'use the transform RegexRouter', unless: ['false'] },
+    'topics.to.tables.mapping': {
+      reason: 'rename the topics with the transform RegexRouter instead',
+      unless: [''],
+    },
+    'table.name.normalize': {
+      reason: 'rename the topics with the transform RegexRouter instead',
+      unless: ['false'],
+    },
   },
   otherSettings: otherConnectionSettings,
   validate: (config, { signal, properties }) =>

@@ -8,7 +8,7 @@ import { type Origin, PolledQuery } from './polled-query.ts';
 import { tablesUnclear } from './problems.ts';
 import { type SourceConfig, sourceSettings, validateSource } from './source-settings.ts';
 
-const USE_QUERY = 'use query';
+const USE_QUERY = 'write your own SELECT in the setting query instead';
 const USE_LISTS = 'use table.whitelist and table.blacklist, with qualified names if necessary';
 
 export const jdbcSource = sourceConnector({
@@ -25,7 +25,10 @@ export const jdbcSource = sourceConnector({
     'catalog.pattern': USE_LISTS,
     'table.include.list': USE_LISTS,
     'table.exclude.list': USE_LISTS,
-    'transaction.isolation.mode': { reason: "the database's default applies", unless: ['DEFAULT'] },
+    'transaction.isolation.mode': {
+      reason: 'the connector uses the default isolation level of the database',
+      unless: ['DEFAULT'],
+    },
   },
   otherSettings: [
     ...otherConnectionSettings,

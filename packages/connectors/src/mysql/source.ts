@@ -21,7 +21,7 @@ import { MysqlLog } from './change-log.ts';
 import { MysqlConnection } from './connection.ts';
 import { isCaptured, mysqlSettings, serverOf } from './settings.ts';
 
-const ALL_GTIDS = 'the transactions of all servers are read';
+const ALL_GTIDS = 'the connector always reads the transactions of all servers';
 const USE_SSL_MODE = 'use database.ssl.mode';
 /** What a snapshot meets if a table is changed before its turn. */
 const migrated = /^ER_(TABLE_DEF_CHANGED|NO_SUCH_TABLE|BAD_FIELD_ERROR|LOCK_WAIT_TIMEOUT)$/;
@@ -36,8 +36,8 @@ export const mysqlSource = sourceConnector({
     ...unsupportedInCapture,
     'gtid.source.includes': ALL_GTIDS,
     'gtid.source.excludes': ALL_GTIDS,
-    'include.query': only('false', 'events do not have the SQL statement'),
-    'database.initial.statements': "use the server's init_connect",
+    'include.query': only('false', 'events never include the SQL statement'),
+    'database.initial.statements': 'put the statements in the server variable init_connect',
     'database.ssl.truststore': 'use database.ssl.ca',
     'database.ssl.keystore': 'authentication with a client certificate is not supported',
     'database.useSSL': only('false', USE_SSL_MODE),

@@ -15,13 +15,19 @@ export const opensearchSink = sinkConnector({
     'Writes records as documents to OpenSearch or Elasticsearch, with an index for each topic.',
   settings: searchSettings,
   unsupported: {
-    'topic.key.ignore': { reason: 'use a second connector with key.ignore', unless: [''] },
-    'topic.schema.ignore': { reason: 'use a second connector with schema.ignore', unless: [''] },
+    'topic.key.ignore': {
+      reason: 'create a second connector with key.ignore=true for those topics',
+      unless: [''],
+    },
+    'topic.schema.ignore': {
+      reason: 'create a second connector with schema.ignore=true for those topics',
+      unless: [''],
+    },
     'drop.invalid.message': { reason: 'use errors.tolerance', unless: ['false'] },
     'index.write.method': { reason: 'use write.method', unless: ['insert'] },
     'external.version.header': 'the version of a document is always the offset of its record',
-    'data.stream.type': { reason: 'data streams are not written', unless: ['none'] },
-    'data.stream.enabled': { reason: 'data streams are not written', unless: ['false'] },
+    'data.stream.type': { reason: 'the sink cannot write to data streams', unless: ['none'] },
+    'data.stream.enabled': { reason: 'the sink cannot write to data streams', unless: ['false'] },
     'elastic.https.ssl.truststore.location': 'use ssl.ca.location',
     'elastic.https.ssl.keystore.location': 'use ssl.certificate.location and ssl.key.location',
     'kerberos.user.principal': 'use basic authentication',

@@ -32,14 +32,19 @@ export const postgresSource = sourceConnector({
     ...unsupportedInCapture,
     'slot.drop.on.stop': only(
       'false',
-      'odradek connect delete prints the statements that drop the slot',
+      'the connector never drops its slot; odradek connect delete prints the statements that do',
     ),
-    'flush.lsn.source': only('true', 'the slot always follows the stored offsets'),
-    'replica.identity.autoset.values': 'use ALTER TABLE … REPLICA IDENTITY',
-    'database.initial.statements': 'use ALTER ROLE … SET',
-    'database.sslpassword': 'use a key without a password',
+    'flush.lsn.source': only(
+      'true',
+      'the connector always advances the replication slot to its committed offsets',
+    ),
+    'replica.identity.autoset.values':
+      'set the replica identity of each table yourself, with ALTER TABLE … REPLICA IDENTITY',
+    'database.initial.statements':
+      'set session parameters for the database user with ALTER ROLE … SET',
+    'database.sslpassword': 'use a private key that is not encrypted',
     'message.prefix.include.list': 'logical decoding messages are not captured',
-    'money.fraction.digits': only('2', 'money has two digits after the point'),
+    'money.fraction.digits': only('2', 'money values are always read with two decimal places'),
   },
   otherSettings: [
     ...otherInCapture,

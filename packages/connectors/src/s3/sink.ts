@@ -10,13 +10,26 @@ export const s3Sink = sinkConnector({
   settings: sinkSettings,
   unsupported: {
     's3.credentials.provider.sts.aws.*': 'use aws.access.key.id and aws.secret.access.key',
-    's3.sse.customer.key': { reason: 'use s3.ssea.name', unless: [''] },
-    's3.object.tagging': { reason: 'objects get no tags', unless: ['false'] },
-    'store.kafka.keys': { reason: 'only values are stored', unless: ['false'] },
-    'store.kafka.headers': { reason: 'only values are stored', unless: ['false'] },
-    'directory.delim': { reason: 'it is always /', unless: ['/'] },
-    'file.delim': { reason: 'it is always +', unless: ['+'] },
-    'filename.offset.zero.pad.width': { reason: 'it is always 10', unless: ['10'] },
+    's3.sse.customer.key': {
+      reason:
+        'customer-provided keys are not supported; for server-side encryption, set s3.ssea.name',
+      unless: [''],
+    },
+    's3.object.tagging': { reason: 'the sink cannot tag objects', unless: ['false'] },
+    'store.kafka.keys': { reason: 'the sink stores only the values of records', unless: ['false'] },
+    'store.kafka.headers': {
+      reason: 'the sink stores only the values of records',
+      unless: ['false'],
+    },
+    'directory.delim': {
+      reason: 'the folders in an object name are always separated by /',
+      unless: ['/'],
+    },
+    'file.delim': { reason: 'the parts of an object name are always joined with +', unless: ['+'] },
+    'filename.offset.zero.pad.width': {
+      reason: 'the offset in an object name always has at least 10 digits',
+      unless: ['10'],
+    },
   },
   otherSettings: [
     'storage.class',
