@@ -5,10 +5,11 @@
  * Spec: FindCoordinator; KIP-699 (several keys in one request).
  */
 import { type Decoded, errorCode, type MessageDefinition } from '@odradek/wire';
-import { BrokerError, isRetriableError, UnsupportedError } from '../errors/errors.ts';
+import { BrokerError, checkCode, isRetriableError, UnsupportedError } from '../errors/errors.ts';
 import type { Call } from '../net/call.ts';
 import { findCoordinator } from '../net/calls.ts';
 import type { AskOptions, BodyOf, Cluster } from './cluster.ts';
+import { backoffMs } from './retry.ts';
 import { MAIN_LANE } from './silent-brokers.ts';
 
 /** Their responses wait for the other members of the group. */
@@ -19,6 +20,9 @@ const KEY_TYPES = { group: 0, transaction: 1 } as const;
 
 /** The maximum for one request. */
 const KEYS_PER_REQUEST = 1000;
+
+/** Long enough for another broker to become the coordinator, and short enough for a shutdown. */
+export const LEAVE_MS = 3000;
 
 export class Coordinators {
   readonly #cluster: Cluster;
@@ -138,6 +142,25 @@ export class Coordinators {
       throw error;
     } finally {
       unwatch?.();
+    }
+  }
+
+  /**
+   * Repeats `send`, the request with which a member leaves its group, while the coordinator is moving. If
+   * that request were lost, nobody would take over the member's work until its session has timed out.
+   */
+  async leave(groupId: string, send: () => Promise<{ readonly errorCode: number }>): Promise<void> {
+    const { world, settings } = this.#cluster;
+    const dueMs = world.clock.monotonicMs() + LEAVE_MS;
+    for (let count = 0; ; count++) {
+      try {
+        return checkCode((await send()).errorCode, `leaving group ${groupId}`);
+      } catch (error) {
+        if (!isRetriableError(error) || world.clock.monotonicMs() >= dueMs) throw error;
+      }
+      await world.clock.sleep(backoffMs(world, settings, count));
+      // This throws if no broker can be reached, so a client whose cluster is gone closes without delay.
+      await this.findAll([groupId], { timeoutMs: LEAVE_MS });
     }
   }
 

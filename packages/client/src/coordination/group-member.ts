@@ -101,9 +101,10 @@ export class GroupMember {
     if (this.#memberId === '') return;
     const { groupId, ...member } = this.#identity;
     const how = { timeoutMs: LEAVE_TIMEOUT_MS, codeOf };
+    const body = { groupId, members: [member] };
     // If this fails, the session times out.
     await this.#coordinators
-      .ask(groupId, leaveGroup, { groupId, members: [member] }, how)
+      .leave(groupId, () => this.#coordinators.ask(groupId, leaveGroup, body, how))
       .catch(() => undefined);
   }
 

@@ -100,8 +100,14 @@ export class ShareMember {
     this.#stopHeartbeats();
     // Otherwise a join that is under way would leave a member behind that sends no heartbeats.
     await this.#running;
-    if (this.#epoch > JOIN_EPOCH) await this.#heartbeat(LEAVE_EPOCH, {});
-    this.#epoch = JOIN_EPOCH;
+    if (!this.isMember) return;
+    try {
+      await this.#coordinators.leave(this.#settings.groupId, () =>
+        this.#heartbeat(LEAVE_EPOCH, {}),
+      );
+    } finally {
+      this.#epoch = JOIN_EPOCH;
+    }
   }
 
   #heartbeatAfter(delayMs: number): void {

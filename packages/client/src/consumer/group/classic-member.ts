@@ -232,6 +232,8 @@ export class ClassicMember implements Participant {
     const { groupInstanceId, requestTimeoutMs: timeoutMs } = settings;
     const members = [{ memberId: this.#memberId, groupInstanceId, reason }];
     const codeOf = (answer: { errorCode: number }): number => answer.errorCode;
-    await coordinators.ask(groupId, leaveGroup, { groupId, members }, { lane, timeoutMs, codeOf });
+    await coordinators.leave(groupId, () =>
+      coordinators.ask(groupId, leaveGroup, { groupId, members }, { lane, timeoutMs, codeOf }),
+    );
   }
 }

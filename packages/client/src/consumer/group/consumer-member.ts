@@ -8,11 +8,12 @@
 
 import { errorCode } from '@odradek/wire';
 import type { AbortSignalLike, Timer } from '@odradek/world';
+import { LEAVE_MS } from '../../cluster/coordinators.ts';
 import { backoffMs } from '../../cluster/retry.ts';
 import { keyOf } from '../../cluster/topic-partition.ts';
 import { asError, BrokerError, isRetriableError } from '../../errors/errors.ts';
 import type { CommitIdentity } from '../../offsets/committed.ts';
-import { orAborted } from '../../waiting/abort.ts';
+import { orAborted, within } from '../../waiting/abort.ts';
 import {
   type GroupDialect,
   type HeartbeatAnswer,
@@ -61,6 +62,8 @@ export class ConsumerMember<Target> implements Participant {
   #timer: Timer | undefined;
   #isActive = false;
   #isSending = false;
+  /** The last heartbeat: done, or under way. */
+  #running = Promise.resolve();
   #mustRepeat = false;
   /** There is a new target assignment that `update` has not applied yet. */
   #hasNewTarget = false;
@@ -118,9 +121,14 @@ export class ConsumerMember<Target> implements Participant {
   }
 
   async leave(): Promise<void> {
-    const isMember = this.#epoch > JOIN_EPOCH;
+    const { cluster, coordinators, groupId } = this.#parts;
     this.#stopHeartbeats();
-    if (isMember) await this.#sendLeave();
+    if (this.#epoch === JOIN_EPOCH) {
+      if (!this.#isSending) return;
+      // Otherwise this join would create a member that has partitions and never reads them.
+      await within(cluster.world, this.#running, LEAVE_MS, `joining group ${groupId}`);
+    }
+    await coordinators.leave(groupId, () => this.#sendLeave());
   }
 
   async #update(): Promise<void> {
@@ -184,12 +192,14 @@ export class ConsumerMember<Target> implements Participant {
       this.#mustRepeat = true;
       return;
     }
-    void this.#runHeartbeat();
+    this.#running = this.#runHeartbeat();
   }
 
   #heartbeatAfter(delayMs: number): void {
     this.#timer?.cancel();
-    this.#timer = this.#parts.cluster.world.clock.after(delayMs, () => void this.#runHeartbeat());
+    this.#timer = this.#parts.cluster.world.clock.after(delayMs, () => {
+      this.#running = this.#runHeartbeat();
+    });
   }
 
   async #runHeartbeat(): Promise<void> {
@@ -210,7 +220,7 @@ export class ConsumerMember<Target> implements Participant {
     }
     this.#isSending = false;
     if (!this.#isActive) return;
-    if (this.#mustRepeat) void this.#runHeartbeat();
+    if (this.#mustRepeat) this.#running = this.#runHeartbeat();
     else this.#heartbeatAfter(delayMs);
   }
 
@@ -324,10 +334,9 @@ export class ConsumerMember<Target> implements Participant {
     this.#timer = undefined;
   }
 
-  async #sendLeave(): Promise<void> {
+  #sendLeave(): Promise<HeartbeatAnswer<Target>> {
     const isStatic = this.#parts.settings.groupInstanceId !== null;
-    await this.#heartbeat(isStatic ? STATIC_LEAVE_EPOCH : LEAVE_EPOCH, NO_CHANGES);
-    this.#epoch = JOIN_EPOCH;
+    return this.#heartbeat(isStatic ? STATIC_LEAVE_EPOCH : LEAVE_EPOCH, NO_CHANGES);
   }
 
   #nowMs(): number {
