@@ -102,7 +102,10 @@ const faults: Readonly<Record<string, Series>> = {
     [`${REPLICAS}_underreplicatedpartitions`]: 1,
   },
   BrokerUnreachable: { up: 0 },
-  NoController: { [`${CONTROLLER}_activecontrollercount`]: 0 },
+  NoController: {
+    [`${CONTROLLER}_activecontrollercount`]: 0,
+    'odradek_broker_sick{broker="2",cause="no-controller"}': 1,
+  },
   VoterAbsent: { odradek_quorum_absent_voters: 1 },
   PartitionsOffline: { [`${CONTROLLER}_offlinepartitionscount`]: 1 },
   TooFewReplicasInSync: {

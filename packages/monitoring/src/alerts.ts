@@ -24,6 +24,7 @@ const diskAlmostFull =
   'odradek_log_directory_usable_bytes / odradek_log_directory_total_bytes < 0.1';
 const brokerDown = `${ofActiveController('fencedbrokercount')} > 0`;
 const brokerSick = 'max by (job, broker, cause) (odradek_broker_sick) > 0';
+const brokerCutOff = 'odradek_broker_sick{cause="no-controller"}';
 const noController = `count by (job) (last_over_time(${CONTROLLER}_activecontrollercount[1d])) unless on (job) ${CONTROLLER}_activecontrollercount == 1`;
 const offsetChanges = 'ignoring (group) changes(kafka_consumergroup_current_offset[5m])';
 const LAG_SECONDS = 'kafka_consumergroup_group_lag_seconds';
@@ -65,13 +66,14 @@ const viewLeavesOut = (what: string): string =>
 const alerts: readonly Alert[] = [
   {
     problem: 'BrokerDown',
-    expr: `${brokerDown} unless on (job) odradek_broker_sick{cause="no-controller"}`,
+    expr: `${brokerDown} unless on (job) ${brokerCutOff}`,
     for: '1m',
     summary: '$value brokers of the cluster $job are down',
   },
   {
+    // A healthy broker loses its contact too if there is no controller.
     problem: 'BrokerSick',
-    expr: brokerSick,
+    expr: `${brokerSick} unless on (job, broker, cause) (${brokerCutOff} and on (job) (${noController}))`,
     for: '1m',
     summary: 'Broker $broker of the cluster $job is running but unhealthy: $cause',
   },

@@ -11,7 +11,7 @@ groups:
           description: "A broker has lost its session with the controller, or was unregistered while it still had replicas. Each partition with a replica on that broker has one fewer replica available."
           runbook: "Read the end of the broker's log, and start the broker again. The broker catches up by itself. If the broker is running, check that it can reach the controllers, and that its machine is not overloaded. If the broker will not come back, run `odradek cluster drain --broker ID` to copy its replicas to other brokers, and then `odradek cluster unregister ID` to remove the broker. If no other broker can take the replicas, add a broker first."
       - alert: KafkaBrokerSick
-        expr: "max by (job, broker, cause) (odradek_broker_sick) > 0"
+        expr: "max by (job, broker, cause) (odradek_broker_sick) > 0 unless on (job, broker, cause) (odradek_broker_sick{cause=\"no-controller\"} and on (job) (count by (job) (last_over_time(kafka_controller_kafkacontroller_activecontrollercount[1d])) unless on (job) kafka_controller_kafkacontroller_activecontrollercount == 1))"
         for: 1m
         labels:
           severity: critical
