@@ -84,6 +84,7 @@ const beyondKafka: ReadonlySet<string> = new Set([
   ...Object.keys(ownConfigs),
   ...Object.keys(schemaContractConfigs),
   'controller.quorum.moved.addresses',
+  'delayed.delivery.enable',
   'share.redelivery.backoff.ms',
   'share.redelivery.backoff.max.ms',
 ]);

@@ -210,7 +210,7 @@ export const topicConfigs = {
     update: 'cluster-wide',
     internal: true,
     documentation:
-      'For a staging topic, whether its records are delivered when they are due. Otherwise they go on waiting.',
+      'For a staging topic, whether its records are delivered when they are due. Otherwise they go on waiting. Kafka has no such setting.',
   }),
   ...schemaContractConfigs,
   'internal.segment.bytes': int(null, 'MEDIUM', {
