@@ -154,10 +154,12 @@ function entryOf(entry: {
 }
 
 /** The operations that the caller is authorized for; the protocol has one bit for each. */
-export function operationsOf(bits: number): readonly AclOperation[] {
-  // Only the highest bit is set if the broker did not compute the operations.
-  if (bits < 0) return [];
-  return wordsOf(operations).filter((word) => ((bits >>> operations[word]) & 1) === 1);
+export function operationsIn(bits: number): { readonly operations?: readonly AclOperation[] } {
+  // Only the highest bit is set if the broker did not compute the operations. An empty list would deny them all.
+  if (bits < 0) return {};
+  return {
+    operations: wordsOf(operations).filter((word) => ((bits >>> operations[word]) & 1) === 1),
+  };
 }
 
 function wordsOf<Words extends object>(words: Words): Extract<keyof Words, string>[] {

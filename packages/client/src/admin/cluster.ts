@@ -20,7 +20,7 @@ import { endpointTypes } from '../cluster/controllers.ts';
 import { partitionsByTopic, type TopicPartition } from '../cluster/topic-partition.ts';
 import { BrokerError, checkCode, throwFailures } from '../errors/errors.ts';
 import * as calls from '../net/calls.ts';
-import { type AclOperation, operationsOf } from './acls.ts';
+import { type AclOperation, operationsIn } from './acls.ts';
 import { failuresOf } from './topics.ts';
 
 export interface BrokerDescription {
@@ -35,7 +35,7 @@ export interface ClusterDescription {
   readonly clusterId: string;
   readonly controllerId: number;
   readonly brokers: readonly BrokerDescription[];
-  /** The operations that the caller is authorized for, if requested. */
+  /** The operations that the caller is authorized for, if requested. Brokers before Kafka 2.3 do not report them. */
   readonly operations?: readonly AclOperation[];
 }
 
@@ -123,7 +123,10 @@ export async function describeCluster(
   const includeClusterAuthorizedOperations = options.includeOperations ?? false;
   const answer = await cluster.retry('describing the cluster', options, async (attempt) => {
     if (!(await cluster.offers(wire.describeCluster, attempt))) {
-      const all = { topics: [], includeClusterAuthorizedOperations };
+      const all = (version: number) => ({
+        topics: [],
+        includeClusterAuthorizedOperations: includeClusterAuthorizedOperations && version >= 8,
+      });
       const { clusterId, brokers, ...rest } = await cluster.any(wire.metadata, all, attempt);
       const unfenced = brokers.map(({ nodeId, ...each }) => ({
         ...each,
@@ -158,9 +161,7 @@ export async function describeCluster(
       rack,
       isFenced,
     })),
-    ...(options.includeOperations === true
-      ? { operations: operationsOf(answer.clusterAuthorizedOperations) }
-      : {}),
+    ...(includeClusterAuthorizedOperations ? operationsIn(answer.clusterAuthorizedOperations) : {}),
   };
 }
 

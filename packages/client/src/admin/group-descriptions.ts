@@ -14,7 +14,7 @@ import { decodeAssignment, PROTOCOL_TYPE } from '../consumer/group/protocol.ts';
 import { BrokerError } from '../errors/errors.ts';
 import type { Call } from '../net/call.ts';
 import { describeStreamsWithNodes } from '../net/calls.ts';
-import { type AclOperation, operationsOf } from './acls.ts';
+import { type AclOperation, operationsIn } from './acls.ts';
 import { askForGroups, type GroupAccess, type GroupQuestion } from './many-groups.ts';
 import {
   membersOfStreams,
@@ -58,7 +58,7 @@ export interface GroupDescription {
   readonly topology?: StreamsTopology | null;
   /** The nodes of a streams group's topology, if requested. */
   readonly topologyDescription?: TopologyDescription;
-  /** The operations that the caller is authorized for, if requested. */
+  /** The operations that the caller is authorized for, if requested. Brokers before Kafka 2.3 do not report them. */
   readonly operations?: readonly AclOperation[];
 }
 
@@ -229,7 +229,10 @@ async function describeStreams(question: Question): Promise<Described> {
 
 function describeClassic(question: Question): Promise<Described> {
   const { groupIds: groups, includeAuthorizedOperations } = question;
-  const body = { groups, includeAuthorizedOperations };
+  const body = (version: number) => ({
+    groups,
+    includeAuthorizedOperations: includeAuthorizedOperations && version >= 3,
+  });
   return ask(question, wire.describeGroups, body, (group) => {
     // Brokers before 4.0 return the state Dead for a missing group, without an error.
     if (group.groupState === 'Dead') return { refusal: null };
@@ -303,7 +306,7 @@ function permitted(
   { includeAuthorizedOperations }: Question,
   { authorizedOperations }: Answered,
 ): { readonly operations?: readonly AclOperation[] } {
-  return includeAuthorizedOperations ? { operations: operationsOf(authorizedOperations) } : {};
+  return includeAuthorizedOperations ? operationsIn(authorizedOperations) : {};
 }
 
 function listed(

@@ -16,7 +16,7 @@ import {
   UsageError,
 } from '../errors/errors.ts';
 import * as calls from '../net/calls.ts';
-import { type AclOperation, operationsOf } from './acls.ts';
+import { type AclOperation, operationsIn } from './acls.ts';
 
 export interface NewTopic {
   readonly name: string;
@@ -56,7 +56,7 @@ export interface PartitionDescription {
 
 export interface TopicDescription extends TopicListing {
   readonly partitions: readonly PartitionDescription[];
-  /** The operations that the caller is authorized for, if requested. */
+  /** The operations that the caller is authorized for, if requested. Brokers before Kafka 2.3 do not report them. */
   readonly operations?: readonly AclOperation[];
 }
 
@@ -98,11 +98,11 @@ export async function describeTopics(
   options: DescribeTopicsOptions,
 ): Promise<readonly TopicDescription[]> {
   const { includeOperations = false, createMissing = false, broker } = options;
-  const body = {
+  const body = (version: number) => ({
     topics: asked?.map(toWire) ?? null,
     allowAutoTopicCreation: createMissing,
-    includeTopicAuthorizedOperations: includeOperations,
-  };
+    includeTopicAuthorizedOperations: includeOperations && version >= 8,
+  });
   const hasIds = asked?.some((topic) => typeof topic !== 'string') === true;
   const call = hasIds ? calls.metadataById : wire.metadata;
   const answer = await cluster.retry('describing topics', options, (attempt) =>
@@ -118,7 +118,7 @@ export async function describeTopics(
   throwFailures(failures, asked?.length ?? 0);
   const described = answer.topics.map((topic) => ({
     ...toDescription(topic),
-    ...(includeOperations ? { operations: operationsOf(topic.topicAuthorizedOperations) } : {}),
+    ...(includeOperations ? operationsIn(topic.topicAuthorizedOperations) : {}),
   }));
   if (asked === undefined) return described.sort((a, b) => (a.name < b.name ? -1 : 1));
   const byName = new Map(described.map((topic) => [topic.name, topic]));

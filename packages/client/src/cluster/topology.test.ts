@@ -41,3 +41,11 @@ test('refusals before the leader was last confirmed do not count', () => {
   topology.noteError(partition, errorCode.NOT_LEADER_OR_FOLLOWER, 60_000);
   assert.equal(tell(topology, 1, 2), 2);
 });
+
+test('a topic is unknown while the broker lists none of its partitions', () => {
+  const topology = new Topology();
+  const topic = { name: 't', topicId: 'id', errorCode: errorCode.LEADER_NOT_AVAILABLE };
+  topology.apply({ brokers: [], topics: [{ ...topic, partitions: [] }] } as never);
+  assert.equal(topology.topic('t'), undefined);
+  assert.equal(tell(topology, 1, 0), 1);
+});

@@ -202,6 +202,8 @@ export class Topology {
     if (topic.errorCode === errorCode.UNKNOWN_TOPIC_OR_PARTITION) return this.forget(name);
     // With LEADER_NOT_AVAILABLE, the rest of the answer is still valid.
     if (topic.errorCode !== 0 && topic.errorCode !== errorCode.LEADER_NOT_AVAILABLE) return;
+    // A broker with ZooKeeper lists no partitions while it creates the topic. An unknown topic is requested again.
+    if (topic.errorCode !== 0 && topic.partitions.length === 0) return this.forget(name);
     const known = this.#topics.get(name);
     const before = known?.id === topicId ? known.partitions : [];
     const partitions = topic.partitions

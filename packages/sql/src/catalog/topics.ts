@@ -6,7 +6,6 @@ import {
   TimeoutError,
   type TopicDescription,
 } from '@odradek/client';
-import { UnsupportedField } from '@odradek/wire';
 import { nearestName } from '@odradek/world/text';
 import { namesOf } from '../model/names.ts';
 import { SqlError, sqlStates } from '../model/sql-error.ts';
@@ -97,12 +96,7 @@ export async function topicAtAnyBroker(
 }
 
 function withOperations(admin: Admin, names: readonly string[] | undefined, signal?: AbortSignal) {
-  return admin
-    .describeTopics(names, { includeOperations: true, signal })
-    .catch((error: unknown) => {
-      if (error instanceof UnsupportedField) return admin.describeTopics(names, { signal });
-      throw error;
-    });
+  return admin.describeTopics(names, { includeOperations: true, signal });
 }
 
 function unknownTopic(name: string, known: readonly string[]): SqlError {
