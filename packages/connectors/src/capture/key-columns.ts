@@ -17,7 +17,9 @@ export function reportKeyColumns(
   if (!hasSentRows || before?.id !== after.id || isOutbox(task)) return;
   const chosen = task.config['message.key.columns'].find((each) => each.table(table));
   for (const now of after.columns) {
-    const isKey = chosen?.column(now.name) ?? after.key.includes(now.id);
+    // A column that has only now become part of the key is in no key that was sent.
+    const isKey =
+      chosen?.column(now.name) ?? (before.key.includes(now.id) && after.key.includes(now.id));
     const old = isKey ? before.columns.find(({ id }) => id === now.id) : undefined;
     // Another type is reported when the rows are sent with it.
     if (old?.type !== now.type) continue;
