@@ -89,11 +89,13 @@ export const verifyChecks: Checks<SqlServer> = {
       const status = await fetch(`${worker.url}/connectors/capture/status`);
       assert.match(await status.text(), /"tasks":\[]/);
     });
-    await server.sql(`DELETE FROM v_lake WHERE id = 1; ${insert(4)}`);
+    const json = /json_\d+/.exec(create)?.[0];
+    await server.sql(`DELETE FROM v_lake WHERE id = 1; ${insert(4)}
+      UPDATE v_lake SET ${json} = '{"a": 2}' WHERE id = 3`);
     const { status, stdout } = await iceberg('verify lake --source capture --wait-ms 0');
     assert.match(
       stdout,
-      /2 rows agree, 1 missing, 1 surplus.*\n +surplus +id=1\n +missing +id=4\n/,
+      /1 row agrees, 1 missing, 1 surplus.*\n +surplus +id=1\n +differing +id=3: json_\d+\n +missing +id=4\n/,
     );
     assert.equal(status, 1);
   },

@@ -156,7 +156,7 @@ function withoutPadding(text: string): string {
 }
 
 /** With sorted keys and exact numbers. Those become text, so real text gets a mark. */
-function jsonText(text: string): string {
+export function jsonText(text: string): string {
   const revive = (_: string, value: unknown, context?: { source?: string }): unknown => {
     if (typeof value === 'number') return numberText(context?.source ?? String(value));
     if (typeof value === 'string') return `'${value}`;

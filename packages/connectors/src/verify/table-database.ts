@@ -18,6 +18,7 @@ import {
 } from '@odradek/iceberg/verify';
 import { foldCase } from '@odradek/records';
 import { pause } from '@odradek/world/node';
+import { jsonText } from './forms.ts';
 import { Ledger, ROUNDS_MAX } from './ledger.ts';
 import { CapturedRecords } from './table-records.ts';
 
@@ -102,9 +103,11 @@ class DatabaseComparison implements Disposable {
   }
 
   async #readDatabase(isFirst: boolean): Promise<void> {
-    const { records } = this.#decoding;
+    const { records, form } = this.#decoding;
     let count = 0;
     for await (const batch of this.#records.read()) {
+      for (const column of this.#columnsOf(this.#records.jsonFields))
+        form.normalize(column, normalJson);
       for (const { key, cells, fault, effect } of await records.entriesOf(batch, 0)) {
         if (effect !== 'write') continue;
         // Its key must not count as surplus, and a second entry makes the ledger leave it out.
@@ -125,11 +128,17 @@ class DatabaseComparison implements Disposable {
   /** As with a JDBC sink's copy, columns that only the table has are ignored. */
   #comparableColumns(): number[] {
     const { fields, historicFields } = this.#records;
-    const names = new Set(Array.from(fields.difference(historicFields), foldCase));
+    const own = new Set(this.#columnsOf(fields.difference(historicFields)));
+    return this.#decoding.form.fields.flatMap(({ name }, index) =>
+      name === VALUE || own.has(index) ? index : [],
+    );
+  }
+
+  /** The indexes of the columns that these fields of the rows go to. */
+  #columnsOf(fields: ReadonlySet<string>): number[] {
+    const names = new Set(Array.from(fields, foldCase));
     return this.#decoding.form.fields.flatMap((field, index) =>
-      field.name === VALUE || (!isRecordColumn(field.name) && names.has(foldCase(sourceOf(field))))
-        ? index
-        : [],
+      !isRecordColumn(field.name) && names.has(foldCase(sourceOf(field))) ? index : [],
     );
   }
 
@@ -219,5 +228,14 @@ class DatabaseComparison implements Disposable {
   #report(text: string): void {
     this.#access.signal.throwIfAborted();
     this.#options.onProgress(text);
+  }
+}
+
+/** MySQL's snapshots have other spaces and number forms than its log. Text that is not JSON equals only itself. */
+function normalJson(text: string): string {
+  try {
+    return jsonText(text);
+  } catch {
+    return `not JSON: ${text}`;
   }
 }

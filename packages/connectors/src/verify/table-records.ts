@@ -12,6 +12,7 @@ import type { InspectedConnector } from '@odradek/connect/inspection';
 import { carriesSchema } from '@odradek/records';
 import { RecordView } from '@odradek/wire/records';
 import type { TableRows } from '../capture/change-log.ts';
+import { debezium } from '../jdbc/kinds.ts';
 import { asLater } from './route.ts';
 import { sourceTables } from './source-tables.ts';
 
@@ -34,6 +35,8 @@ export class CapturedRecords {
   /** The fields of their rows, and those among them that depend on when and how a row was changed. */
   readonly fields: Set<string> = new Set<string>();
   readonly historicFields: Set<string> = new Set<string>();
+  /** The fields whose text is JSON. */
+  readonly jsonFields: Set<string> = new Set<string>();
   readonly #notes: [table: string, text: string][] = [];
   readonly #parts: RecordParts;
 
@@ -120,6 +123,12 @@ export class CapturedRecords {
   #meet(table: string, record: ConnectRecord): void {
     this.tables.add(table);
     for (const name of Object.keys(this.#rowOf(record))) this.fields.add(name);
+    const { valueSchema } = record;
+    const row = this.#parts.hasEvents
+      ? valueSchema?.fields?.find(({ name }) => name === 'after')?.schema
+      : valueSchema;
+    for (const { name, schema } of row?.fields ?? [])
+      if (schema.name === debezium.json) this.jsonFields.add(name);
   }
 
   #rowOf(record: ConnectRecord | undefined): Struct {

@@ -29,6 +29,7 @@ export class RowForm {
   /** The names in the table. */
   readonly names: readonly string[];
   readonly #rules: CellRules;
+  readonly #normalForms = new Map<number, (text: string) => string>();
 
   constructor(fields: readonly Field[], rules: CellRules) {
     this.fields = fields;
@@ -41,6 +42,11 @@ export class RowForm {
     return this.fields.findIndex(({ name }) => name === recordColumns[part]);
   }
 
+  /** In the rows that are read from now on, texts of this column are equal if their normal forms are. */
+  normalize(column: number, normalFormOf: (text: string) => string): void {
+    this.#normalForms.set(column, normalFormOf);
+  }
+
   *entriesOf(rows: Rows): Generator<RowEntry> {
     const readers = cellReadersOf(rows, this.fields, this.#rules);
     const parts = ['key', 'partition', 'offset', 'timestamp'] as const;
@@ -49,6 +55,10 @@ export class RowForm {
     );
     for (let row = 0; row < rows.count; row++) {
       const cells = readers.map((read) => read?.());
+      for (const [column, normalFormOf] of this.#normalForms) {
+        const cell = cells[column];
+        if (typeof cell === 'string') cells[column] = normalFormOf(cell);
+      }
       yield {
         key: JSON.stringify(cells[key] ?? null),
         partition: Number(cells[partition] ?? -1),
