@@ -65,7 +65,7 @@ export const evolutionChecks: Checks<SqlServer> = {
   async 'times that are integers get columns for times, and an existing integer column gets the integer'(
     server,
   ) {
-    await using sink = await openSink({ ...jdbcOf(server, 'sink'), topics: 'counted,integers' });
+    await using sink = await openSink({ ...jdbcOf(server, 'sink'), topics: 'in_ticks,integers' });
     const micros = { ...int64, logicalType: 'timestamp-micros' };
     const nanos = { ...int64, name: 'io.debezium.time.NanoTimestamp' };
     const count = 1_772_357_400_123_456n;
@@ -74,25 +74,27 @@ export const evolutionChecks: Checks<SqlServer> = {
     await sink.write([
       recordOf('integers', [int32, 1], { a: [{ ...int64, default: 5 }, 0], b: [int64, 0] }),
       timed('integers', optional({ ...micros, default: 5 }), 1n),
-      timed('counted', micros),
+      timed('in_ticks', micros),
     ]);
     assert.deepEqual(await server.sql('SELECT a, b FROM integers'), [[`${count}`, `${count}001`]]);
     const time = '2026-03-01 09:30:00.123456';
-    assert.deepEqual(await server.sql('SELECT a, b FROM counted'), [[time, `${count}000`]]);
+    assert.deepEqual(await server.sql('SELECT a, b FROM in_ticks'), [[time, `${count}000`]]);
     assert.deepEqual([...sink.problems], []);
   },
 
   async 'with order.table, the newest record of a key wins across partitions'(server) {
     await using sink = await openSink({
       ...jdbcOf(server, 'sink'),
-      topics: 'moved',
-      'order.table': 'moved_order',
+      topics: 'repartitioned',
+      'order.table': 'repartitioned_order',
     });
-    const newer = { ...recordOf('moved', [int64, 1], { n: [int32, 2] }, 2), partition: 1 };
+    const newer = { ...recordOf('repartitioned', [int64, 1], { n: [int32, 2] }, 2), partition: 1 };
     await sink.write([newer]);
     await sink.restart();
-    await sink.write([1, 2].map((id) => recordOf('moved', [int32, id], { n: [int32, 1] }, 1)));
-    assert.deepEqual(await server.sql('SELECT n FROM moved ORDER BY id'), [['2'], ['1']]);
+    await sink.write(
+      [1, 2].map((id) => recordOf('repartitioned', [int32, id], { n: [int32, 1] }, 1)),
+    );
+    assert.deepEqual(await server.sql('SELECT n FROM repartitioned ORDER BY id'), [['2'], ['1']]);
   },
 
   async 'older records do not make the nulls of a dropped column a problem'(server) {
