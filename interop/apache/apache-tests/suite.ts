@@ -69,11 +69,12 @@ async function runApacheTests(score: Score, options: SuiteOptions): Promise<void
 
 /** Apache has not published the client tests of its latest release, so they are compiled from its source. */
 function currentClientTests(jars: string): ReturnType<typeof javaClasses> {
-  const checkout = process.env['KAFKA_CHECKOUT'];
+  // A node would take a name that begins with `KAFKA_` for one of its settings.
+  const checkout = process.env['APACHE_KAFKA_CHECKOUT'];
   if (checkout === undefined) {
     return Promise.resolve({
       ok: false,
-      missing: "KAFKA_CHECKOUT names no checkout of Apache Kafka's source",
+      missing: "APACHE_KAFKA_CHECKOUT names no checkout of Apache Kafka's source",
     });
   }
   const sources = globSync(join(checkout, 'clients/clients-integration-tests/src/test/**/*.java'));

@@ -101,10 +101,11 @@ async function checkPassing(url: string): Promise<void> {
   assert.ok((await post('/consumers/g', '{}')).includes(`"base_uri":"${url}/consumers/g/`));
   await post('/topics/live/record', '"first"');
   const signal = AbortSignal.timeout(30_000);
-  const { body } = await fetch(`${url}/events?topic=live&from=earliest`, { signal });
+  // The response must stay in use, since `fetch` cancels the body of one that is garbage.
+  const events = await fetch(`${url}/events?topic=live&from=earliest`, { signal });
   await post('/topics/live/record', gzipSync('"second"'), { 'content-encoding': 'gzip' });
   let text = '';
-  for await (const chunk of body?.pipeThrough(new TextDecoderStream()) ?? [])
+  for await (const chunk of events.body?.pipeThrough(new TextDecoderStream()) ?? [])
     if ((text += chunk).includes('"second"')) return;
   assert.fail(`the stream has ended: ${text}`);
 }
