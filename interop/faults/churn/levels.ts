@@ -31,18 +31,23 @@ const allowances: Readonly<Record<string, (earlier: number) => number>> = {
   topicBytes: (earlier) => earlier * 1.15 + 100e3,
 };
 
-/** Compares medians, for each source that has samples in both parts. */
+/**
+ * Compares medians, for each source that has samples in both parts. A topic grows until its next cleaning,
+ * so its later median is compared with its earlier peak.
+ */
 export function levelsOf(samples: readonly Sample[], startMs: number, durationMs: number): Level[] {
   return [...Map.groupBy(samples, ({ source }) => source)].flatMap(([source, own]) =>
     Object.entries(allowances).flatMap(([figure, allow]) => {
-      const [earlier, later] = [earlierPart, laterPart].map(({ from, to }) => {
+      const [earlier, later] = [earlierPart, laterPart].map((part) => {
+        const { from, to } = part;
         const values = own
           .filter(
             ({ atMs }) => atMs >= startMs + from * durationMs && atMs <= startMs + to * durationMs,
           )
           .flatMap(({ figures }) => figures[figure] ?? [])
           .sort((a, b) => a - b);
-        return values[values.length >> 1];
+        const isPeak = part === earlierPart && figure === 'topicBytes';
+        return isPeak ? values.at(-1) : values[values.length >> 1];
       });
       if (earlier === undefined || later === undefined) return [];
       return [{ source, figure, earlier, later, allowed: allow(earlier) }];

@@ -128,6 +128,8 @@ function probeEnvironment(probing: Probing, nodeId: number): Record<string, stri
 async function prepare(cluster: NodeCluster): Promise<void> {
   for (const topic of [STEADY_TOPIC, SHARED_TOPIC])
     await cluster.createTopic(topic, { partitions: 2 });
+  // A broker would create it without a retention, as Kafka does. With the short segments here, its files would then add up.
+  await cluster.createTopic('__remote_log_metadata', { partitions: 2 });
   // With a quota, a node keeps a rate for each client id.
   await using client = clientOf(cluster, 'setup');
   await client.admin().alterClientQuotas([
