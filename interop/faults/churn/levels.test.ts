@@ -19,6 +19,6 @@ test('a heap may grow in the first hour and have peaks, but not go on growing', 
 });
 
 test('a topic may grow between its cleanings, but not go on growing', () => {
-  assert.ok(isLevel((minute) => 5e6 * (minute % 25), 'topicBytes'));
+  assert.ok(isLevel((minute) => 5e6 * (minute % 30), 'topicBytes'));
   assert.ok(!isLevel((minute) => 5e6 * minute, 'topicBytes'));
 });
