@@ -130,8 +130,11 @@ async function followsAdvice(scene: Scene): Promise<void> {
   await server.sql(`ALTER TABLE renamed_key RENAME id TO cid;
     UPDATE renamed_key SET a = 'new' WHERE cid = 1; DELETE FROM renamed_key WHERE cid = 2`);
   await hasRows(latest, 'a,b,c,c,new');
-  const [problem] = await problemsOf(scene, 'renamed_key');
-  assert.equal(problem?.code, 'capture.surplus-rows');
+  const problem = await eventually(async () => {
+    const [first] = await problemsOf(scene, 'renamed_key');
+    assert.equal(first?.code, 'capture.surplus-rows');
+    return first;
+  });
   assert.match(
     problem.advice,
     /stop the connector and the topic's sinks, delete the table's topic and create it again/,

@@ -30,7 +30,7 @@ export const APACHE_VERSION = '4.4.0';
 
 /** The folder of Apache Kafka's jars. */
 export function apacheLibsFolder(): string {
-  return process.env['KAFKA_LIBS'] ?? join(home, `apache-kafka-${APACHE_VERSION}`);
+  return process.env['APACHE_KAFKA_LIBS'] ?? join(home, `apache-kafka-${APACHE_VERSION}`);
 }
 
 /** A hash of files, for the names of cached results that depend on them. */
@@ -42,7 +42,7 @@ export function fingerprint(...files: readonly string[]): string {
 
 /**
  * Fills `folder` once. The marker file is written last, so a folder from an interrupted run is
- * filled again. Nothing is deleted, because `KAFKA_LIBS` may refer to the user's own folder.
+ * filled again. Nothing is deleted, because `APACHE_KAFKA_LIBS` may refer to the user's own folder.
  */
 export async function fillOnce(folder: string, fill: () => Promise<void>): Promise<void> {
   const mark = join(folder, '.complete');

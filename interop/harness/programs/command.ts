@@ -46,7 +46,7 @@ export async function run(
   const child = watch(
     spawn(command, [...args], {
       cwd: options.cwd,
-      env: { ...process.env, ...options.env },
+      env: environmentWith(options.env),
       stdio: [stdin, stdout, 'pipe'],
       detached: true,
     }),
@@ -71,6 +71,12 @@ export async function run(
   clearTimeout(timer);
   running.delete(child);
   return { status, stdout: said.stdout.text, stderr: said.stderr.text };
+}
+
+/** A node takes variables that begin with `KAFKA_` for settings, so it gets none from the user's shell. */
+function environmentWith(chosen: CommandOptions['env'] = {}): NodeJS.ProcessEnv {
+  const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith('KAFKA_'));
+  return { ...Object.fromEntries(inherited), ...chosen };
 }
 
 /** The end of a stream's output. */
@@ -120,7 +126,7 @@ export function startInBackground(
   const log = openSync(options.logFile, 'a');
   const child = spawn(command, [...args], {
     cwd: options.cwd,
-    env: { ...process.env, ...options.env },
+    env: environmentWith(options.env),
     stdio: ['ignore', log, log],
     detached: true,
   });
@@ -138,7 +144,11 @@ export function startDialogue(
   logFile: string,
 ): ChildProcess {
   const log = openSync(logFile, 'a');
-  const child = spawn(command, [...args], { stdio: ['pipe', 'pipe', log], detached: true });
+  const child = spawn(command, [...args], {
+    env: environmentWith(),
+    stdio: ['pipe', 'pipe', log],
+    detached: true,
+  });
   closeSync(log);
   return watch(child);
 }
