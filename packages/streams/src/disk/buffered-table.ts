@@ -105,10 +105,10 @@ export class BufferedTable implements ByteStore {
   evict(): void {
     this.writeOut();
     if (this.#map.isSparse) return this.#map.compact();
-    if (this.#isComplete) this.#dropped = new KeyFilter();
+    if (this.#isComplete) this.#dropped = new KeyFilter(this.#map.seed);
     this.#dropped?.add(this.#map);
     if (this.#dropped?.isFull || this.#table.size === 0) this.#dropped = undefined;
-    this.#map = new PackedMap();
+    this.#map = new PackedMap(this.#map.seed);
     this.#sorted = undefined;
     this.#isComplete = this.#table.size === 0;
   }

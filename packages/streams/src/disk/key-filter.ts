@@ -1,6 +1,7 @@
 /** A Bloom filter. Most keys that a growing table is asked for are new, and it tells so without reading the disk. */
+import { assert } from '@odradek/world/assert';
 import type { ByteString } from '../records/bytes.ts';
-import { hashOf, hashSeed } from '../records/key-hash.ts';
+import { hashOf } from '../records/key-hash.ts';
 import type { PackedMap } from '../stores/packed-map.ts';
 
 const BITS_PER_KEY = 8;
@@ -9,9 +10,14 @@ const GROWTH = 8;
 const WORDS_MAX = 1 << 19;
 
 export class KeyFilter {
-  readonly #seed = hashSeed();
+  readonly #seed: number;
   #words: Int32Array | undefined;
   #keyCount = 0;
+
+  /** The filter reuses the hashes of the maps that are added, so all must have this seed. */
+  constructor(seed: number) {
+    this.#seed = seed;
+  }
 
   /** It then lacks too few keys to be worth its memory. */
   get isFull(): boolean {
@@ -19,16 +25,16 @@ export class KeyFilter {
   }
 
   add(map: PackedMap): void {
+    assert(map.seed === this.#seed, 'the map has the seed of the filter');
     const wanted = Math.ceil((GROWTH * BITS_PER_KEY * map.size) / 32);
     const words = (this.#words ??= new Int32Array(Math.min(WORDS_MAX, wanted + 1)));
-    for (const key of map.keys()) {
-      const hash = hashOf(key, this.#seed);
+    map.forEachHash((hash) => {
       const index = hash % words.length;
       const word = words[index] ?? 0;
       const bits = bitsOf(hash);
       if ((word & bits) !== bits) this.#keyCount++;
       words[index] = word | bits;
-    }
+    });
   }
 
   /** If it is false, the key may be missing all the same. */

@@ -32,7 +32,7 @@ export class PackedMap {
   buffer: Buffer = Buffer.alloc(BUFFER_BYTES_MIN);
   /** The number of keys that have a value. */
   size = 0;
-  readonly #seed = hashSeed();
+  readonly seed: number;
   /** A hash and a position for each slot. */
   #slots = new Uint32Array(2 * SLOTS_MIN);
   #slotsUsed = 0;
@@ -42,6 +42,10 @@ export class PackedMap {
   #key: ByteString | undefined;
   #hash = 0;
   #slot = 0;
+
+  constructor(seed: number = hashSeed()) {
+    this.seed = seed;
+  }
 
   /** Including deleted and replaced entries. */
   get entryBytes(): number {
@@ -61,7 +65,7 @@ export class PackedMap {
   find(key: ByteString): number {
     const slots = this.#slots;
     if (key === this.#key) return slots[this.#slot + 1] ?? ABSENT;
-    const hash = hashOf(key, this.#seed);
+    const hash = hashOf(key, this.seed);
     const mask = slots.length - 2;
     for (let slot = (hash << 1) & mask; ; slot = (slot + 2) & mask) {
       const at = slots[slot + 1] ?? ABSENT;
@@ -110,6 +114,16 @@ export class PackedMap {
     for (let index = 1; index < this.#slots.length; index += 2) {
       const at = this.#slots[index] ?? ABSENT;
       if (at !== ABSENT && !isDeletedAt(this.buffer, at)) yield keyAt(this.buffer, at);
+    }
+  }
+
+  /** Visits the hashes of the keys that have a value. That is much faster than reading the keys. */
+  forEachHash(visit: (hash: number) => void): void {
+    const slots = this.#slots;
+    const hasDeleted = this.size < this.#slotsUsed;
+    for (let slot = 0; slot < slots.length; slot += 2) {
+      const at = slots[slot + 1] ?? ABSENT;
+      if (at !== ABSENT && !(hasDeleted && isDeletedAt(this.buffer, at))) visit(slots[slot] ?? 0);
     }
   }
 
