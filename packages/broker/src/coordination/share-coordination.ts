@@ -117,8 +117,7 @@ export class ShareCoordination {
         },
         (outcome) => {
           // Failed partitions remain in the state of being initialized: the operator will try again.
-          this.#initialized(groupId, { succeeded: outcome.succeeded, failed: [] });
-          reply(errorCode.NONE, outcome);
+          this.#altered(groupId, outcome.succeeded, (error) => reply(error, outcome));
         },
       );
     });
@@ -147,6 +146,20 @@ export class ShareCoordination {
       if (error !== errorCode.NONE) reply(error);
       else this.deleteState(groupId, decided.reply, (outcome) => reply(outcome.errorCode));
     });
+  }
+
+  /**
+   * Replies when the record is committed. A later coordinator that lacks it would initialize the partitions
+   * again, and so discard their start offsets.
+   */
+  #altered(
+    groupId: string,
+    topics: readonly TopicPartitions[],
+    reply: (errorCode: number) => void,
+  ): void {
+    const host = this.#hostOf(groupId);
+    if (typeof host === 'number') reply(host);
+    else host.runAndWait(host.groups.shareStates.initialized(groupId, topics, host.now), reply);
   }
 
   #initialized(
