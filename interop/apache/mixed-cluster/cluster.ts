@@ -28,6 +28,8 @@ export interface ClusterSettings {
   readonly voters?: 'static' | 'in the log';
   /** Of the nodes of Apache Kafka; by default, the one that Odradek follows. */
   readonly release?: OlderKafka | undefined;
+  /** The release whose features the cluster starts with; by default, the latest that each node knows. */
+  readonly releaseVersion?: string | undefined;
   /** Adds an authorizer, and a listener with SCRAM for users who are not super users. */
   readonly hasAcls?: boolean;
   readonly properties?: Properties;
@@ -200,7 +202,9 @@ export class MixedCluster {
   }
 
   #formatFlags(id: number, member: Member): string[] {
+    const { releaseVersion } = this.#settings;
     const flags = ['-t', this.clusterId];
+    if (releaseVersion !== undefined) flags.push('--release-version', releaseVersion);
     if (!this.#isDynamic(id, member) || member.roles === 'broker') return flags;
     if (this.#isAdded(id)) return [...flags, '--no-initial-controllers'];
     const voters = this.#voters().map(

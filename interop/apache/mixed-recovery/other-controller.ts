@@ -5,6 +5,7 @@ import { type Check, type Other, Stage } from './stage.ts';
 
 export async function underOtherController(other: Other, check: Check): Promise<void> {
   await using cluster = await MixedCluster.start({
+    releaseVersion: other.releaseVersion,
     members: [
       ...[100, 101].map((id) => ({ id, ...other, roles: 'controller' }) as const),
       { id: 1, kind: 'odradek' },

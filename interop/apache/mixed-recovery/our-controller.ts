@@ -12,6 +12,7 @@ const LEADER_EPOCH_AT = 12;
 
 export async function underOurController(other: Other, check: Check): Promise<void> {
   await using cluster = await MixedCluster.start({
+    releaseVersion: other.releaseVersion,
     members: [
       { id: CONTROLLER, kind: 'odradek', roles: 'controller' },
       { id: 2, ...other, roles: 'broker' },

@@ -3,12 +3,13 @@ import assert from 'node:assert/strict';
 import { rmSync } from 'node:fs';
 import { Client } from '@odradek/client';
 import { until } from '@odradek/world/testing';
-import type { MemberSettings, MixedCluster } from '../mixed-cluster/cluster.ts';
+import type { ClusterSettings, MemberSettings, MixedCluster } from '../mixed-cluster/cluster.ts';
 import { mustBeEqual, storedLog } from '../mixed-cluster/logs.ts';
 import { Operator } from '../mixed-cluster/operations.ts';
 
 /** Apache Kafka or an older release. */
-export type Other = Pick<MemberSettings, 'kind' | 'scripts'>;
+export type Other = Pick<MemberSettings, 'kind' | 'scripts'> &
+  Pick<ClusterSettings, 'releaseVersion'>;
 export type Check = (name: string, body: () => Promise<void>) => Promise<void>;
 
 export class Stage {

@@ -12,6 +12,8 @@ import type { Check, Other } from './stage.ts';
 
 /** The last release whose brokers report no log ends. */
 const OLDER_RELEASE = '7b9a5e5';
+/** Its brokers cannot join a cluster that has the features of a later Kafka. */
+const KAFKA_OF_OLDER_RELEASE = '4.3';
 
 export const mixedRecovery: Suite = {
   name: 'mixed-recovery',
@@ -32,7 +34,9 @@ async function runMixedRecovery(score: Score, { only, all }: SuiteOptions): Prom
       continue;
     }
     const other: Other =
-      name === 'apache' ? { kind: 'apache' } : { kind: 'odradek', scripts: found.value };
+      name === 'apache'
+        ? { kind: 'apache' }
+        : { kind: 'odradek', scripts: found.value, releaseVersion: KAFKA_OF_OLDER_RELEASE };
     const check: Check = (what, body) => score.check(`${name}: ${what}`, body);
     await underOurController(other, check);
     await underOtherController(other, check);
