@@ -2,6 +2,9 @@
  * The suite "franz-go-cluster": the client's own tests of its package kgo with a cluster of three
  * nodes, while one node after the other is restarted. It takes about ten minutes, so it only runs
  * in the proofs. SASL is tested with a single node.
+ *
+ * On a busy machine, its ETL tests can fail with "unable to join group session". The client may send its
+ * search for a coordinator to the stopped node, and the tests stop at the first error that it reports.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { type NodeCluster, startCluster } from '../../harness/brokers/cluster.ts';
