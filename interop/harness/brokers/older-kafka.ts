@@ -9,6 +9,10 @@ import { freePort } from '../programs/ports.ts';
 import { propertiesText } from '../programs/properties.ts';
 import { BrokerNode, startNode } from './nodes.ts';
 
+const SESSION_TIMEOUT_MS = 6000;
+/** ZooKeeper notices an expired session at its next tick. */
+const TICK_MS = 500;
+
 /** The stack ends its processes. */
 export async function startOlderKafka(
   release: '2.1' | '2.8' | '3.9',
@@ -34,8 +38,7 @@ async function startBroker(classPath: string, zooKeeper?: ZooKeeper): Promise<Br
     listeners: `PLAINTEXT://127.0.0.1:${port}`,
     'log.dirs': dataDirectory,
     'zookeeper.connect': `127.0.0.1:${zooKeeper.port}`,
-    // A killed broker can only restart after its ZooKeeper session has expired.
-    'zookeeper.session.timeout.ms': 2000,
+    'zookeeper.session.timeout.ms': SESSION_TIMEOUT_MS,
     'offsets.topic.replication.factor': 1,
     'transaction.state.log.replication.factor': 1,
     'transaction.state.log.min.isr': 1,
@@ -46,6 +49,9 @@ async function startBroker(classPath: string, zooKeeper?: ZooKeeper): Promise<Br
   const at = { port, controllerPort: 0, dataDirectory, folder: place, configuration };
   const node = new BrokerNode('apache', { ...at, javaFlags: [logging], classPath });
   await node.start();
+  // A broker that restarts before its previous session has expired listens, and then exits.
+  const waitSeconds = (SESSION_TIMEOUT_MS + 2 * TICK_MS) / 1000;
+  node.launcher = ['sh', '-c', `sleep ${waitSeconds}; exec "$@"`, 'sh'];
   return node;
 }
 
@@ -69,6 +75,7 @@ class ZooKeeper {
     const file = join(place, 'zookeeper.properties');
     const settings = {
       dataDir,
+      tickTime: TICK_MS,
       clientPort: port,
       clientPortAddress: '127.0.0.1',
       'admin.enableServer': false,
