@@ -114,7 +114,7 @@ function hasCommittedRow(warehouse: string): boolean {
 }
 
 /** A delayed job with an id, which fails once. */
-async function runJobs(site: Site, name: string): Promise<void> {
+async function runJobs(site: Site, name: string, turn: number): Promise<void> {
   await using client = clientOf(site, name);
   const queue = new Queue<string>(client, 'lasting');
   let isDone = false;
@@ -124,9 +124,18 @@ async function runJobs(site: Site, name: string): Promise<void> {
       if (attempt === 1) throw new Error('the first attempt fails');
       if (data === name) isDone = true;
     },
-    { backoffMs: 100, onFailure: () => undefined },
+    { backoffMs: 100, historyMs: 10_000, onFailure: () => undefined },
   );
   await eventually(() => assert.ok(isDone, 'the job has not run'), patience);
+  if (turn % 4 !== 3) return;
+  // Some workers stay until they have deleted the finished jobs, which takes half a minute.
+  const earliest = { topic: queue.names.topic, partition: 0, timestamp: SpecialTime.earliest };
+  const startOffset = async () => (await client.admin().listOffsets([earliest]))[0]?.offset ?? 0;
+  const before = await startOffset();
+  await eventually(
+    async () => assert.ok((await startOffset()) > before, 'no finished job was deleted'),
+    patience,
+  );
 }
 
 async function copyByLink(site: Site, name: string): Promise<void> {
