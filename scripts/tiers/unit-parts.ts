@@ -9,8 +9,13 @@ import type { Part } from './part.ts';
 
 /** An S3 connector without keys would otherwise ask the machine's metadata service for some. */
 const env = { AWS_EC2_METADATA_DISABLED: 'true' };
-/** A file has a process of its own if it changes the working directory, or if a comment asks for one. */
-const NEEDS_OWN_PROCESS = /\bprocess\.chdir\(|^\/\/ Runs in a process of its own/m;
+/**
+ * A file has a process of its own if it changes the working directory, if it mocks timers, or if a
+ * comment asks for one. While timers are mocked, the servers of other files cannot clear their real
+ * timers, which then keep the process alive.
+ */
+const NEEDS_OWN_PROCESS =
+  /\bprocess\.chdir\(|\bmock\.timers\.enable\(|^\/\/ Runs in a process of its own/m;
 
 export function testFiles(): string[] {
   return globSync('{packages,sim,scripts,interop,bench,examples}/**/*.test.ts', {

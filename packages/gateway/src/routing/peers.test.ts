@@ -8,8 +8,7 @@ import type { GatewayOptions, GatewayParts } from '../base/options.ts';
 import { Peers } from './peers.ts';
 
 test('a request that was passed on fails as soon as its gateway no longer counts as answering', async (t) => {
-  // With mocked timers, the gateways of other tests in this process could not clear their intervals.
-  const intervals = t.mock.method(globalThis, 'setInterval');
+  t.mock.timers.enable({ apis: ['setInterval'] });
   await using server = createServer().listen(0, '127.0.0.1');
   await once(server, 'listening');
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
@@ -20,6 +19,6 @@ test('a request that was passed on fails as soon as its gateway no longer counts
   const request = { incoming: { url: '/', headers: {} }, outgoing: new EventEmitter() };
   const forwarding = peers.forward({ url, id: 'other' }, request as unknown as RouteRequest);
   await once(server, 'request');
-  for (const call of intervals.mock.calls) call.arguments[0]();
+  t.mock.timers.tick(5000);
   await assert.rejects(forwarding, { code: 50301, message: /it hangs/ });
 });
