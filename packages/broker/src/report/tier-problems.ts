@@ -20,7 +20,7 @@ export const tierProblems = problemCatalog({
     severity: 'data-lost',
     meaning: 'The remote store has no segment for some offsets of a partition.',
     advice:
-      'If remote.log.storage.url or a mount has changed, change it back. Otherwise restore the objects, or accept the loss of the records and remove them with odradek delete-records.',
+      "If you have changed remote.log.storage.url, or the file system that is mounted at the store's path, undo that change. Otherwise restore the objects, or accept the loss of the records and remove them with odradek delete-records.",
     details: ['topic', 'partition', 'fromOffset', 'toOffset'],
   },
   'tier.segment-unreadable': {
@@ -33,7 +33,7 @@ export const tierProblems = problemCatalog({
   'tier.start-unexplained': {
     severity: 'data-in-doubt',
     meaning:
-      "A partition's log starts at a later offset than any known deletion explains, so the broker keeps the remote objects before that offset.",
+      "A partition's log start offset is higher than expected: no deletion that the broker knows of has moved it that far. The broker therefore keeps the remote objects before that offset.",
     advice: 'See "A log that starts too late" in docs/operate/tiered-storage.md.',
   },
   'tier.store-not-shared': {

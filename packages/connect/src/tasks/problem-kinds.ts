@@ -2,14 +2,14 @@
 import { problemKind } from '../plugin/problem.ts';
 
 const SEND_AGAIN =
-  'Make the source connector send the records again. For change capture, run odradek connect snapshot.';
+  'Make the source connector send the records again. If that connector captures changes from a database, do this by running odradek connect snapshot.';
 
 export const retrying = problemKind({
   code: 'task.retrying',
   severity: 'stalled',
   subject: 'step',
   meaning:
-    'A step of the task has failed for a reason that may be temporary, and is being retried.',
+    "A step of the task, such as writing to the sink's destination or committing offsets, has failed for a reason that may be temporary. The task is retrying that step.",
   advice: 'The task resumes automatically when the cause is gone.',
 });
 
@@ -41,7 +41,7 @@ export const unsafeSetting = problemKind({
   severity: 'data-in-doubt',
   subject: 'setting',
   meaning:
-    "A setting in the connector's stored configuration has no effect, although its name suggests a filter or a security setting.",
+    "A setting in the connector's stored configuration is unknown to the connector and has no effect. Judging by its name, the setting was meant to filter data or to configure security.",
   advice: 'Correct or remove the setting.',
 });
 
@@ -87,7 +87,7 @@ export const tooMuchLogKept = problemKind({
   meaning:
     'The transaction log that a database retains for a source connector has grown beyond the warning threshold.',
   advice:
-    "The retained log can fill the database's disk. Let the connector catch up, or delete it and run the statements that odradek connect delete prints.",
+    "The retained log can fill the database's disk. Let the connector catch up, or delete the connector and run the statements that odradek connect delete prints.",
 });
 
 export const noTopics = problemKind({
@@ -118,7 +118,7 @@ export const lateStart = problemKind({
   severity: 'data-in-doubt',
   subject: 'topic',
   meaning:
-    'A sink that keeps the latest record of each key has started on a topic whose first records had already been deleted.',
+    'The sink keeps the latest record of each key, but the oldest records of a topic had already been deleted when the sink began to read that topic.',
   advice: SEND_AGAIN,
 });
 
@@ -146,7 +146,7 @@ export const replayOutOfOrder = problemKind({
   severity: 'data-in-doubt',
   subject: 'topic',
   meaning:
-    'A sink that keeps the latest record of each key is reading records that were written before their keys moved to other partitions.',
+    "The sink keeps the latest record of each key, and the topic's keys have moved to other partitions. The sink is now reading records from before that move, so an older record may replace a newer one.",
   advice: 'When the sink has caught up, empty its destination and take a snapshot of the source.',
 });
 
@@ -154,9 +154,9 @@ export const destinationChanged = problemKind({
   code: 'sink.destination-changed',
   severity: 'data-in-doubt',
   meaning:
-    'A sink that keeps the latest record of each key continues from its stored offsets, but now writes to a different destination.',
+    'The sink keeps the latest record of each key, and its destination has changed. The sink continues from its stored offsets, instead of reading its topics from the beginning.',
   advice:
-    'Unless both destinations are in fact the same copy of the data, the new destination lacks the changes that were written to the old one. Check the new destination with odradek connect verify, or empty it and reset the offsets of this connector.',
+    'The new destination lacks the changes that the sink wrote to the old one, unless the two are really the same place under different names. Check the new destination with odradek connect verify, or empty it and reset the offsets of this connector.',
 });
 
 export const offsetsDeleted = problemKind({
@@ -181,7 +181,8 @@ export const pluginProblem = problemKind({
   code: 'plugin.problem',
   severity: 'stalled',
   subject: 'key',
-  meaning: 'A plugin reports a problem without a code.',
+  meaning:
+    'A plugin reports a problem without a code. The plugin identifies the problem only by a key, which is a string of its own choice.',
   advice: '',
 });
 
@@ -189,6 +190,7 @@ export const pluginPastEvent = problemKind({
   code: 'plugin.past-event',
   severity: 'data-in-doubt',
   subject: 'key',
-  meaning: 'A plugin or an earlier release has reported a lasting problem without a code.',
+  meaning:
+    'A plugin, or an earlier release of Odradek, has reported a problem that has no code and that survives a restart. The problem is identified only by a key, which is a string that the plugin chose.',
   advice: '',
 });

@@ -6,6 +6,6 @@ export const similarFieldKept = problemKind({
   severity: 'data-in-doubt',
   subject: 'field',
   meaning:
-    "The transform ReplaceField keeps a field whose name is a different spelling of an excluded field's name.",
+    'The transform ReplaceField keeps a field whose name differs from an excluded name only in letter case or in surrounding whitespace. For example, it excludes `email`, but the records have `Email`.',
   advice: "To remove that field too, add its name to the transform's setting exclude.",
 });

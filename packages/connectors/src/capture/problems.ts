@@ -7,9 +7,9 @@ export const surplusRows = problemKind({
   severity: 'data-in-doubt',
   subject: 'table',
   meaning:
-    "Rows were removed from a table, or their keys have changed, without delete events. The table's topic and its copies may therefore still contain the old rows. A truncate event of the table ends this problem.",
+    "Rows were removed from a table, or their keys have changed, without delete events. The table's topic and its copies may therefore still contain the old rows. This problem ends when the connector sends a truncate event for the table.",
   advice:
-    "For a JDBC sink, delete the rows that odradek connect verify names, and for an Iceberg table those of odradek iceberg verify --source. For other readers, stop the connector and the topic's sinks, delete the table's topic and create it again, resume them, run odradek connect snapshot for the table, and build views and other copies again. Then acknowledge this problem.",
+    "For a JDBC sink, delete the rows that odradek connect verify names. For an Iceberg table, delete the rows that odradek iceberg verify --source names. For any other consumer of the topic, stop the connector and the topic's sinks, delete the table's topic and create it again. Next, resume the connector and the sinks, run odradek connect snapshot for the table, and rebuild any views and other copies. Then acknowledge this problem.",
 });
 
 export const keysRewritten = problemKind({
@@ -17,9 +17,9 @@ export const keysRewritten = problemKind({
   severity: 'data-in-doubt',
   subject: 'table',
   meaning:
-    "PostgreSQL has rewritten a key column, and the connector cannot tell whether the column's values have changed. If the values have changed, the topic and its copies also have the rows under their former keys. A truncate event of the table ends this problem.",
+    "PostgreSQL has rewritten a key column, and the connector cannot tell whether the column's values have changed. If the values have changed, the topic and its copies also have the rows under their former keys. This problem ends when the connector sends a truncate event for the table.",
   advice:
-    'If the migration has only changed the type, acknowledge this problem. If a USING clause has computed other values, first follow the advice of capture.surplus-rows.',
+    "If the ALTER TABLE statement changed only the column's type, acknowledge this problem. If the statement computed new values with a USING clause, first follow the advice for capture.surplus-rows.",
 });
 
 export const snapshotNeeded = problemKind({
@@ -38,7 +38,7 @@ export const tableSetAside = problemKind({
   meaning:
     "The schema registry refuses the schema of a table. The connector skips that table's changes and continues with the other tables. Once the registry accepts the schema, a snapshot makes up for the skipped changes.",
   advice:
-    "If the topic's consumers can read the new schema, set the compatibility of the subject to NONE; otherwise undo the change to the table. The table then catches up by itself.",
+    "If the topic's consumers can read the new schema, set the compatibility of the subject to NONE in the schema registry. Otherwise, undo the change to the table. The table then catches up by itself.",
 });
 
 export const repeatedRows = problemKind({
@@ -46,7 +46,7 @@ export const repeatedRows = problemKind({
   severity: 'data-in-doubt',
   subject: 'table',
   meaning:
-    'Rows may have been sent twice, and a copy cannot recognize the duplicates by their keys.',
+    'The connector may have sent rows twice, and sinks cannot recognize the duplicates by their keys, for example because the table has no key.',
   advice:
     'Check the copies with odradek connect verify, and delete the older duplicates from each copy.',
 });
@@ -94,7 +94,8 @@ export const valueChanged = problemKind({
   subject: 'column',
   meaning:
     "A change event cannot represent part of a column's value, such as the bounds of an array.",
-  advice: 'If consumers depend on the lost part, change these values in the table.',
+  advice:
+    'If consumers need the part that is lost, change the values in the source table to a form that change events can represent.',
 });
 
 export const sharedKey = problemKind({
@@ -102,7 +103,7 @@ export const sharedKey = problemKind({
   severity: 'data-in-doubt',
   subject: 'table',
   meaning:
-    "Change events carry only part of a key column's value, so two rows may get the same key.",
+    "Change events represent a key column's values with less precision than the database does, so two different rows may get the same key.",
   advice:
     'Choose another key with message.key.columns, or set time.precision.mode, interval.handling.mode or decimal.handling.mode to a mode that keeps the whole value.',
 });
@@ -112,7 +113,7 @@ export const placeholderSent = problemKind({
   severity: 'data-in-doubt',
   subject: 'table',
   meaning:
-    'PostgreSQL change events contain a placeholder instead of long values that an update did not change.',
+    'When an update leaves a large value unchanged, PostgreSQL does not log that value, so the change event contains a placeholder instead.',
   advice: `Set ${FULL_IDENTITY} on the table and on each of its partitions, and run odradek connect snapshot for the table. If all consumers recognize the placeholder, as the JDBC sinks do, set unavailable.value.warning=false.`,
 });
 
@@ -121,7 +122,7 @@ export const placeholderWritten = problemKind({
   severity: 'data-in-doubt',
   subject: 'topic',
   meaning:
-    'A sink has stored the placeholder that a change event has for an unchanged large value, as if the placeholder were the real value.',
+    'A change event contained a placeholder for a large value that had not changed, and a sink has stored that placeholder as if it were the real value.',
   advice: `Set ${FULL_IDENTITY} on the source's table, and take a snapshot of it.`,
 });
 

@@ -5,7 +5,7 @@ export const linesMissing = problemKind({
   severity: 'data-in-doubt',
   subject: 'file',
   meaning:
-    'A log was truncated, or a rotated file was deleted, compressed or moved, possibly before its last lines were read.',
+    'A log file was truncated, or a rotated log file was deleted, compressed or moved, possibly before its last lines were read.',
   advice:
     'If you use logrotate, set noolddir and delaycompress, and give rotated files names such as app.log.1. When you move log files, use cp -p.',
 });
@@ -13,7 +13,8 @@ export const linesMissing = problemKind({
 export const readAgain = problemKind({
   code: 'file.read-again',
   severity: 'data-in-doubt',
-  meaning: 'A file has a new path, and is read from its start, because offsets are stored by path.',
+  meaning:
+    'A file was moved or renamed. The source stores its offsets by path, so it reads the file again from the start.',
   advice:
     'When you move a file that has been read, choose a path that the connector\'s "file" setting does not match.',
 });
@@ -40,7 +41,7 @@ export const restUnread = problemKind({
   severity: 'stalled',
   subject: 'file',
   meaning:
-    'A file cannot be read beyond some point. Because of `errors.tolerance=all`, the source continues with the other files.',
+    'The source has hit an error partway through a file, and cannot read the rest of that file. Because of `errors.tolerance=all`, the source continues with the other files.',
   advice: 'Correct the file, or remove it.',
 });
 
@@ -48,6 +49,6 @@ export const notRead = problemKind({
   code: 'file.not-read',
   severity: 'remark',
   meaning:
-    'No file matches the setting `file`, or the source skips a subdirectory, a rotated or compressed file, or a file whose name is not UTF-8.',
+    'Either no file matches the setting `file`, or the source skips some files. It reports this problem when it skips a subdirectory, a rotated or compressed file, or a file whose name is not UTF-8.',
   advice: 'Check the connector\'s "file" setting, which is a path on the worker\'s machine.',
 });

@@ -13,7 +13,7 @@ export const listChanged = problemKind({
   code: 'http.list-changed',
   severity: 'data-in-doubt',
   meaning:
-    'Items that were already read have changed, moved or disappeared, so the source may miss new items.',
+    'In the list that the API returns, items that the source has already read have changed, moved or disappeared, so the source may miss new items.',
   advice:
     "If the list was replaced, reset the connector's offsets. For a list that changes, set poll.mode=all.",
 });
@@ -23,5 +23,6 @@ export const requestRefused = problemKind({
   severity: 'stalled',
   meaning:
     'The body of the last request could not be converted to a record. The sender received an error response.',
-  advice: 'Check what the sender sends, and the transforms and converters.',
+  advice:
+    "Check the request bodies that the sender posts to the webhook, and the connector's transforms and converters.",
 });

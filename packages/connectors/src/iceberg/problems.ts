@@ -16,9 +16,10 @@ export const tableWaits = problemKind({
   code: 'iceberg.no-records',
   severity: 'remark',
   subject,
-  meaning: 'A topic does not exist, or has no record from which its table could get columns.',
+  meaning:
+    "A topic does not exist, or has no record from which the sink could derive the table's columns.",
   advice:
-    "The sink starts the table when the first record arrives. If the topic should already have records, check the topic's name.",
+    "The sink begins to write the table when the first record arrives. If the topic should already have records, check the topic's name.",
 });
 
 export const tableRewritten = problemKind({
@@ -100,7 +101,8 @@ export const retentionNear = problemKind({
   code: 'iceberg.retention-near',
   severity: 'stalled',
   subject,
-  meaning: 'The topic will soon delete records or tombstones that its table does not have.',
+  meaning:
+    'The topic will soon delete records or tombstones that the sink has not yet written to the table.',
   advice: 'Raise the retention of the topic until the table has caught up.',
 });
 
@@ -118,7 +120,7 @@ export const rowsInDoubt = problemKind({
   subject,
   meaning: 'A table may lack rows of its topic, or contain rows that are not in the topic.',
   advice:
-    'Compare the table with its topic by running odradek iceberg verify. For a captured database table, add --source, and then repair the rows by running odradek connect snapshot for the source connector. Alternatively, write the topic to a new table.',
+    'Compare the table with its topic by running odradek iceberg verify. If the topic has the change events of a database table, add --source to that command, and then repair the rows by running odradek connect snapshot for the source connector. Alternatively, write the topic to a new table.',
 });
 
 export const tableReplaced = problemKind({

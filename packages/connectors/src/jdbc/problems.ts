@@ -20,7 +20,7 @@ export const tableWithoutKey = problemKind({
   meaning:
     'The change events of a table have no key, which an upsert needs. The sink continues with the other tables.',
   advice:
-    'Give the table a primary key at the source: the snapshot that follows then copies the table. If the table only gets inserts, you can instead remove its topic from this sink, and copy the topic with a second sink that has insert.mode=insert.',
+    'Give the table a primary key in the source database. The source connector then takes a snapshot, which copies the table. If the table only gets inserts, you can instead remove its topic from this sink, and copy the topic with a second sink that has insert.mode=insert.',
 });
 
 export const rowsAwaited = problemKind({
@@ -28,7 +28,7 @@ export const rowsAwaited = problemKind({
   severity: 'stalled',
   subject: 'table',
   meaning:
-    'Some update events omit a large value that did not change, and the target table does not have the row from which the sink could take that value. These updates wait until the row is deleted, or until the whole row arrives.',
+    "Some update events omit a large value that did not change, and the target table does not have the row from which the sink could take that value. The sink holds back these updates until it receives either a delete event for the row or an event with all of the row's values.",
   advice: 'If the problem persists, run odradek connect snapshot for the source table.',
 });
 
@@ -36,7 +36,8 @@ export const valuesChanged = problemKind({
   code: 'jdbc.values-changed',
   severity: 'data-in-doubt',
   subject: 'column',
-  meaning: 'A column has accepted values that it does not store exactly.',
+  meaning:
+    'The sink has written values that a column of the target table cannot store exactly, and the database changed those values instead of rejecting them.',
   advice:
     'Unless the loss is acceptable, give the column a type that stores the values exactly, and take a snapshot of the source.',
 });
@@ -46,8 +47,9 @@ export const olderRowsLackValues = problemKind({
   severity: 'data-in-doubt',
   subject: 'table',
   meaning:
-    'The sink has added a column that has a value in every row of the source, but is null in older rows of the copy. This problem ends when no such row remains.',
-  advice: 'Unless a backfill or a snapshot is under way, take a snapshot of the source.',
+    'The sink has added a column to the target table, and the rows that were already there have null in that column. In the source table, every row has a value in that column. This problem ends when no row of the target table has null there.',
+  advice:
+    'Take a snapshot of the source, unless a snapshot, or an update that fills the column in every source row, is already running.',
 });
 
 export const columnNotFilled = problemKind({
@@ -55,8 +57,8 @@ export const columnNotFilled = problemKind({
   severity: 'remark',
   subject: 'table',
   meaning:
-    "A field is no longer in the records. In that field's column, new rows get the column's default value, and existing rows keep their old values. Readers of the copy cannot distinguish that default from values that came from the source.",
-  advice: 'Drop the column or its default.',
+    "The topic's records no longer have a field for one of the target table's columns. In that column, new rows get the column's default value, and existing rows keep their old values. Readers of the copy cannot distinguish that default from values that came from the source.",
+  advice: "Drop the column from the target table, or remove the column's default value.",
 });
 
 export const rowsMissing = problemKind({
@@ -64,7 +66,7 @@ export const rowsMissing = problemKind({
   severity: 'data-in-doubt',
   subject: 'table',
   meaning:
-    'A copy may lack rows, because it was dropped or replaced, because the sink started in the middle of the topic, or because a delete or truncate event has removed too many rows.',
+    "The sink's copy of a table may lack rows. Either the copy was dropped or replaced, or the sink started in the middle of the topic, or a delete or truncate event removed too many rows.",
   advice: `${VERIFY}. If the copy differs from its source, take a snapshot of the source, or reset the offsets of this connector.`,
 });
 
@@ -81,7 +83,8 @@ export const rowsCollide = problemKind({
   code: 'jdbc.rows-collide',
   severity: 'data-in-doubt',
   subject: 'table',
-  meaning: 'Different rows of the source have the same key in the copy, and replace each other.',
+  meaning:
+    'Different source rows have the same key in the target table, so they overwrite each other there.',
   advice:
     'Give the colliding rows different keys or write them to separate tables, and then take a snapshot of the source.',
 });
@@ -93,7 +96,7 @@ export const keysOutOfOrder = problemKind({
   meaning:
     'The key schema has changed in a topic with several partitions. The change moves keys to other partitions, and records in different partitions have no defined order.',
   advice:
-    'Set order.table and tasks.max=1, reset the offsets of this connector, and acknowledge this problem. Acknowledging is enough if the sink finished writing all records with the old key schema before it wrote any with the new schema, and will never read the old records again.',
+    'Set order.table to the name of a helper table, and set tasks.max=1. Then reset the offsets of this connector, and acknowledge this problem. You only need to acknowledge the problem if two things are true: the sink wrote all records with the old key schema before any with the new schema, and it will never read the old records again.',
 });
 
 export const fieldSplit = problemKind({
@@ -113,7 +116,7 @@ export const nestedFieldSplit = problemKind({
   meaning:
     'A field in a JSON column was renamed, and some rows use a different name for the field than the sink now writes. This problem ends when no such row remains.',
   advice:
-    'Reset the offsets of this connector. Empty the table first if the column is part of its key, or if the sink only inserts. If the topic no longer has the records to replay, rename the field in the JSON of the affected rows instead.',
+    "Reset the offsets of this connector. Before the reset, empty the target table if the JSON column is part of the table's key, or if the sink inserts rows instead of upserting them. If the topic no longer has the records to replay, rename the field in the JSON of the affected rows instead.",
 });
 
 export const keyValueRenamed = problemKind({
@@ -131,8 +134,9 @@ export const versionsUnread = problemKind({
   severity: 'remark',
   subject: 'subject',
   meaning:
-    'The registry refuses to return the versions of a subject, so the sink may mistake a renamed field for a new field, and does not know the defaults of newer fields.',
-  advice: "Let the converter's user read the subject, and restart the task.",
+    'The schema registry refuses to return the schema versions of a subject. Without them, the sink may mistake a renamed field for a new field. The sink also does not know the default values of fields that newer versions have added.',
+  advice:
+    "In the schema registry, give the converter's user permission to read the subject. Then restart the task.",
 });
 
 export const recordsSkipped = problemKind({
@@ -140,9 +144,9 @@ export const recordsSkipped = problemKind({
   severity: 'data-lost',
   subject: 'table',
   meaning:
-    'The sink has skipped updates that matched no row, or, with errors.tolerance=all, change events that failed because of an error that affects their whole table.',
+    'The sink has skipped records. Either they were updates that matched no row in the target table, or they were change events that failed with an error that affects the whole table. The sink skips such failed events only with errors.tolerance=all.',
   advice:
-    'Remove the cause, and take a snapshot of the source or reset the offsets of this connector.',
+    'Remove the cause. Then either take a snapshot of the source, or reset the offsets of this connector.',
 });
 
 export const fieldNotFound = problemKind({

@@ -5,7 +5,7 @@ export const copyHasRecords = problemKind({
   severity: 'stalled',
   subject: 'topic',
   meaning:
-    "The topic is not mirrored, because its copy has records that this mirror has not written. Those records may be the same as the source topic's records.",
+    "A topic is not mirrored, because the corresponding topic in the target cluster already has records that this mirror did not write. Those records may be copies of the source topic's records.",
   advice:
     "To replace the target's topic, delete it, which loses the records that only the target has. To keep its records and append the mirrored ones, add the topic to topics.append. To skip the topic, add it to topics.exclude.",
 });
@@ -15,7 +15,7 @@ export const topicNotMirrored = problemKind({
   severity: 'stalled',
   subject: 'topic',
   meaning:
-    'The topic cannot be read, or its copy cannot be created or written. The other topics are mirrored.',
+    'The mirror cannot read a topic in the source cluster, or cannot create or write its copy in the target cluster. The other topics are mirrored.',
   advice:
     'Once you remove the cause, the topic catches up by itself. To skip the topic instead, add it to topics.exclude.',
 });
@@ -32,14 +32,16 @@ export const noTopics = problemKind({
   code: 'mirror.no-topics',
   severity: 'stalled',
   meaning: 'The setting `topics` matches no topic of either cluster.',
-  advice: 'Check the settings topics and topics.exclude. A pattern must match the whole name.',
+  advice:
+    'Check the settings topics and topics.exclude. A regular expression in these settings must match the whole topic name.',
 });
 
 export const settingsNotCopied = problemKind({
   code: 'mirror.settings-not-copied',
   severity: 'remark',
   subject: 'topic',
-  meaning: 'The settings of a topic, or the ACLs, cannot be copied. Records are still mirrored.',
+  meaning:
+    "The mirror cannot copy a topic's settings, or cannot copy ACLs, to the target cluster. Records are still mirrored.",
   advice:
     'Remove the cause, or stop copying these settings or ACLs with config.properties.exclude, sync.topic.configs.enabled or sync.topic.acls.enabled.',
 });
@@ -55,7 +57,7 @@ export const recordsExpired = problemKind({
   code: 'mirror.records-expired',
   severity: 'data-lost',
   subject: 'partition',
-  meaning: 'The source deleted records before they were copied.',
+  meaning: 'The source cluster deleted records before the mirror had copied them.',
   advice: "Keep the source's retention longer than any outage of the mirror.",
 });
 
@@ -64,18 +66,18 @@ export const recordsSkipped = problemKind({
   severity: 'data-lost',
   subject: 'partition',
   meaning:
-    'The target does not accept some records, because of their size, their timestamp or a missing key. Later records are still mirrored.',
+    'The target cluster rejects some records, because they are too large, have a timestamp outside the allowed range, or have no key. Later records are still mirrored.',
   advice:
-    "The source cluster still has the skipped records. To mirror them, change the setting that refuses them and delete the target's topic, which the mirror then fills again. Then acknowledge this problem.",
+    'The source cluster still has the skipped records. To mirror them, change the setting that makes the target cluster reject them. Then delete the topic in the target cluster, so that the mirror copies the whole topic again. Then acknowledge this problem.',
 });
 
 export const schemasCollide = problemKind({
   code: 'mirror.schemas-collide',
   severity: 'data-in-doubt',
   meaning:
-    'The registries of the two clusters use one id for different schemas, so `_schemas` is not mirrored any further.',
+    'The registries of the two clusters use the same id for different schemas, so the mirror has stopped copying the topic `_schemas`.',
   advice:
-    "Copied records may name the wrong schema in the target's registry. Mirror into a cluster whose registry is empty. Alternatively, read the copied records with the source's registry, add _schemas to topics.exclude, and acknowledge this problem.",
+    "The schema id in a copied record may refer to the wrong schema in the target's registry. Mirror into a cluster whose registry is empty. Alternatively, read the copied records with the source's registry, add _schemas to topics.exclude, and acknowledge this problem.",
 });
 
 export const groupNotMoved = problemKind({
@@ -91,7 +93,8 @@ export const groupNotMoved = problemKind({
 export const noOffsetSyncs = problemKind({
   code: 'mirror.no-offset-syncs',
   severity: 'stalled',
-  meaning: 'The offsets of groups cannot be translated, because no offset syncs have arrived.',
+  meaning:
+    'The offsets of consumer groups cannot be translated for the target cluster, because the connector has received no offset syncs, which are the records that map source offsets to target offsets.',
   advice:
     "Run the mirror's source connector with the same cluster aliases and offset-syncs.topic.location as this connector.",
 });

@@ -15,7 +15,7 @@ export const unloggedChanges = problemKind({
   severity: 'data-in-doubt',
   subject: 'cause or table',
   meaning:
-    'The events of one transaction may differ from the changes that the transaction made, for example after a large rollback, or after a stored function that was logged as a statement.',
+    'The change events of a transaction may not match what the transaction actually changed in the database. This can happen, for example, after a large rollback, or after a stored function that was logged as a statement.',
   advice:
     'Check the copies with odradek connect verify, and run odradek connect snapshot for the tables that differ.',
 });
@@ -27,7 +27,7 @@ export const cascade = problemKind({
   meaning:
     'A cascading foreign key may have deleted or changed rows, and the server does not log such changes.',
   advice:
-    'Correct the rows that odradek connect verify names. To prevent this problem, make the application change the referring rows itself instead of relying on the cascade.',
+    'Correct the rows that odradek connect verify names. To prevent this problem, make the application update or delete the rows of the child table itself, instead of relying on the cascade.',
 });
 
 export const foreignKeysUnread = problemKind({

@@ -7,7 +7,7 @@ export const oldKeyMissing = problemKind({
   severity: 'data-in-doubt',
   subject: 'table',
   meaning:
-    "The key is not part of the table's replica identity, so the log does not show when the key changes.",
+    "The columns of the record key are not part of the table's replica identity, so the write-ahead log does not show when an update changes a row's key.",
   advice: `Set ${FULL_IDENTITY} on the table and on each of its partitions, and check the copies with odradek connect verify.`,
 });
 
@@ -16,6 +16,6 @@ export const updateLeftOut = problemKind({
   severity: 'data-lost',
   subject: 'table',
   meaning:
-    "The connector wrote no event for an update, because one of the row's large values is neither in the log nor in the table. Copies of the table are still correct.",
+    'The connector wrote no event for an update. The write-ahead log omits a large value that the update did not change, and the connector could not read that value from the table, because the row no longer exists. Copies of the table are still correct, because a later event removes the row.',
   advice: `To get every update, set ${FULL_IDENTITY}.`,
 });

@@ -26,7 +26,7 @@ export const heldBack = problemKind({
   severity: 'stalled',
   subject: 'table',
   meaning:
-    'A table without a usable replica identity is not captured, because the table is locked, the table has another owner, or the slot has no publication for inserts.',
+    "A table has no usable replica identity, and none of its changes are captured. Either the table is locked, or it is not owned by the connector's database user, or the replication slot lacks the second publication (SLOT_inserts) that captures only inserts.",
   advice: GIVE_IDENTITY,
 });
 

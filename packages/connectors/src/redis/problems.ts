@@ -12,7 +12,7 @@ export const streamReplaced = problemKind({
   code: 'redis.stream-replaced',
   severity: 'data-in-doubt',
   meaning:
-    'The stream entry at the stored offset differs from the entry that the source read at that offset earlier.',
+    "The connector's stored offset is the ID of the last stream entry that it read, but the stream now has a different entry with that ID.",
   advice:
-    "If the stream was replaced, the source skips the new stream's entries up to the stored offset. To read those entries, delete the connector's offsets.",
+    "If the stream was replaced, the source skips the new stream's entries up to the stored offset. To read the skipped entries, delete the connector's offsets.",
 });

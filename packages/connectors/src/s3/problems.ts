@@ -31,9 +31,9 @@ export const timesCut = problemKind({
   severity: 'data-lost',
   subject: 'topic',
   meaning:
-    'Protobuf times are more precise than the objects can store. Parquet stores timestamps with microsecond precision, unless parquet.time.format is INTEGER. All other times are stored with millisecond precision.',
+    'Time values in Protobuf records have lost precision, because the format of the S3 objects cannot store all their digits. Parquet stores timestamps with microsecond precision, unless parquet.time.format is INTEGER. In all other cases, the sink stores Protobuf time values with millisecond precision.',
   advice:
-    'If the lost precision does not matter, acknowledge this problem. Otherwise declare the fields as VARCHAR with CREATE TABLE, copy the topic with CREATE STREAM, and store that stream.',
+    "If the lost precision does not matter, acknowledge this problem. To keep the full precision, use SQL to convert the values to text: declare the fields as VARCHAR with CREATE TABLE, and copy the topic with CREATE STREAM. Then point the sink at the stream's topic.",
 });
 
 export const unconditional = problemKind({

@@ -19,6 +19,6 @@ export const requestRepeated = problemKind({
 export const nothingToRead = problemKind({
   code: 'source.nothing-to-read',
   severity: 'stalled',
-  meaning: "The data that the source's settings select does not exist.",
+  meaning: 'The source connector has nothing to read, because its settings match no existing data.',
   advice: "Check the settings that select the data, and the permissions of the connector's user.",
 });

@@ -7,5 +7,5 @@ export const encodingGuessed = problemKind({
   meaning:
     'The source received text that was neither UTF-8 nor UTF-16 and declared no charset, so it decoded the text as Windows-1252.',
   advice:
-    'If the text was not Windows-1252, its record is garbled. Configure the sender to use UTF-8.',
+    'If the text was in another encoding, the resulting record contains garbled characters. Configure the sender to use UTF-8.',
 });

@@ -3,9 +3,9 @@ import type { CopyProblemCode } from '@odradek/wire/links';
 import { type ProblemCatalog, problemCatalog } from '@odradek/world/problems';
 
 const KEEP_OR_COPY =
-  "To keep the copy and write to it, run odradek links fail-over LINK --topics TOPIC. To copy the source's topic instead, run odradek links fail-back LINK --topics TOPIC after the fail-over command, or delete the topic in this cluster.";
+  "To keep the copy and write to it, run odradek links fail-over LINK --topics TOPIC. To copy the source's topic instead, either delete the topic in this cluster, or run that same fail-over command and then odradek links fail-back LINK --topics TOPIC.";
 const RECOVER =
-  'Run odradek links recover LINK to see the records that differ, and add --discard to set those records aside.';
+  'Run odradek links recover LINK to see the records that differ. Then run the command again with --discard, which sets those records aside in separate files.';
 const AT_RISK = 'A failover now would lose the records that have not been copied yet.';
 
 export const linkProblems = problemCatalog({
@@ -22,21 +22,22 @@ export const linkProblems = problemCatalog({
   },
   'link.source-lost-records': {
     severity: 'data-in-doubt',
-    meaning: 'The source has lost or replaced records that the copy has.',
+    meaning:
+      'The source cluster has lost or replaced records that the link had already copied to this cluster.',
     advice: RECOVER,
     details: ['divergedOffset'],
   },
   'link.local-records': {
     severity: 'data-in-doubt',
     meaning:
-      'The copy has records that were written in this cluster, and are not known to be at the source.',
+      "This cluster's copy of a topic has records that were written here, not copied by the link. The source cluster may not have those records.",
     advice: RECOVER,
     details: ['divergedOffset'],
   },
   'link.tombstones-missed': {
     severity: 'data-in-doubt',
     meaning:
-      'The copy of a compacted topic is older than delete.retention.ms, so it may have keys that the source has deleted.',
+      'The copy of a compacted topic was last written more than delete.retention.ms ago. It may have missed tombstones, and so may still have keys that the source cluster has deleted.',
     advice: RECOVER,
     details: ['divergedOffset'],
   },
@@ -44,7 +45,7 @@ export const linkProblems = problemCatalog({
     severity: 'data-in-doubt',
     meaning:
       'The former active site has deleted records that the current active site still has, so the former active site must copy the affected partition again.',
-    advice: 'Run odradek site rejoin against this site.',
+    advice: 'Run odradek site rejoin against the former active site.',
   },
   'link.settings-unusable': {
     severity: 'stalled',
@@ -61,11 +62,12 @@ export const linkProblems = problemCatalog({
     severity: 'stalled',
     meaning:
       'An attempt to copy has failed, usually because the source does not respond or has no leader. The link tries again.',
-    advice: `${AT_RISK} Check the source and the network.`,
+    advice: `${AT_RISK} Check the source cluster and the network.`,
   },
   'link.damaged-batch': {
     severity: 'stalled',
-    meaning: 'The link has read a damaged batch, and cannot get past it.',
+    meaning:
+      'The link has read a corrupt record batch from the source cluster, and cannot copy the records that follow that batch.',
     advice: `${AT_RISK} Check the log of that partition at the source.`,
   },
   'link.cannot-append': {
@@ -81,7 +83,8 @@ export const linkProblems = problemCatalog({
   },
   'link.paused': {
     severity: 'stalled',
-    meaning: 'A paused topic is more than a minute behind its source.',
+    meaning:
+      'The copying of a linked topic is paused, and the copy is more than a minute behind the source topic.',
     advice: `${AT_RISK} To resume copying, run odradek links resume LINK.`,
   },
   'link.behind': {
@@ -92,16 +95,17 @@ export const linkProblems = problemCatalog({
   },
   'link.records-missed': {
     severity: 'data-lost',
-    meaning: 'The source has deleted records before they were copied.',
+    meaning: 'The source cluster deleted records before the link had copied them.',
     advice:
-      "Raise the retention at the source, or raise the link's throttle. To clear this problem, run odradek links recover LINK.",
+      "Raise the topic's retention in the source cluster, or raise the link's throttle limit so that the link copies faster. To clear this problem, run odradek links recover LINK.",
     details: ['missed'],
   },
   'link.records-left-behind': {
     severity: 'data-in-doubt',
-    meaning: 'The source of a promoted topic has records that were not copied.',
+    meaning:
+      'A linked topic was promoted to a writable topic, but the topic in the source cluster has records that the link did not copy.',
     advice:
-      'Move the producers that still write to the source cluster. Run odradek links describe --partitions to see where the uncopied records begin at the source.',
+      'If any producers still write to the source cluster, point them at this cluster. Run odradek links describe --partitions to see where the uncopied records begin at the source.',
   },
   'link.sync-incomplete': {
     severity: 'stalled',
@@ -111,7 +115,7 @@ export const linkProblems = problemCatalog({
   'link.topic-is-original': {
     severity: 'stalled',
     meaning:
-      "A topic is not copied, because the source's topic is a promoted copy of this cluster's topic, and this cluster still accepts writes to the original.",
+      'A topic is not copied, because this cluster has the original topic and still accepts writes to it. The topic in the source cluster began as a copy of that original, and was later promoted.',
     advice: 'Run odradek links fail-back LINK.',
   },
   'link.topic-is-wider': {
@@ -124,7 +128,7 @@ export const linkProblems = problemCatalog({
     severity: 'stalled',
     meaning: 'A topic is not copied, because this cluster has its own topic with the same name.',
     advice:
-      "Add the affected topics to topics.exclude, or delete them in this cluster. If the local topic and the source's topic began as the same topic, run odradek links fail-back LINK --topics TOPIC.",
+      'Add the affected topics to topics.exclude, or delete them in this cluster. If one of the two topics was originally a copy of the other, run odradek links fail-back LINK --topics TOPIC.',
   },
   'link.unclassified': {
     severity: 'stalled',

@@ -16,34 +16,38 @@ export const siteProblems = problemCatalog({
   },
   'site.cannot-follow': {
     severity: 'stalled',
-    meaning: 'The standby cannot get or store recovery points or definitions.',
+    meaning:
+      "The standby cannot fetch or store the active site's recovery points, or its definitions (topics, settings, quotas, ACLs and credentials).",
     advice:
-      'If an address or a password has changed, run odradek site pair again. If the active site has ended the pair, delete the data of this cluster.',
+      'If an address or a password has changed, run odradek site pair again. If odradek site unpair was run against the active site, stop the former standby and delete its data.',
   },
   'site.diverged': {
     severity: 'stalled',
     meaning:
       'The standby has records that the active site lacks, or has deleted records that the active site has. The standby has stopped copying the affected partitions.',
     advice:
-      "Run odradek site rejoin, which sets aside the records that differ and copies the active site's data. To keep the records of the standby instead, fail over.",
+      "Run odradek site rejoin, which moves the standby's differing records to separate files and copies the active site's data. To keep the standby's records instead, fail over to the standby.",
   },
   'site.services-held': {
     severity: 'stalled',
     meaning:
-      "The active site cannot reach the other site, which may have taken over. The active site's connectors, views and tables are waiting, and process no records.",
-    advice: 'If you know that the other site has not taken over, run odradek site go-on.',
+      'The active site cannot reach the other site, which may have taken over. The active site has paused its connectors, views and Iceberg tables, so they process no records.',
+    advice:
+      'If you know that the other site has not taken over, run odradek site go-on against the active site to resume the paused work.',
   },
   'site.alone': {
     severity: 'remark',
     meaning:
-      'The active site accepts writes without checking with the other site. If the other site takes over and cannot notify the active site, both sites accept writes.',
+      'The active site accepts writes without checking whether the other site has taken over. If the other site does take over and cannot notify the active site, both sites accept writes.',
     advice:
-      'This problem ends when the other site is a standby with a recovery point. After a failover, run odradek site rejoin against the former active site.',
+      'This problem ends once the other site has become the standby, and has copied enough data to have a recovery point. After a failover, run odradek site rejoin against the former active site.',
   },
   'site.replaced': {
     severity: 'stalled',
-    meaning: 'The other site has taken over, and has no standby.',
-    advice: 'Run odradek site rejoin or odradek site switch-over against this site.',
+    meaning:
+      'The other site has taken over as the active site. This site has not yet become its standby.',
+    advice:
+      'To make this site the standby, run odradek site rejoin against it. To make it the active site again, run odradek site switch-over against it.',
   },
   'site.unfinished': {
     severity: 'stalled',
@@ -72,7 +76,7 @@ export const siteProblems = problemCatalog({
   'site.not-carried-over': {
     severity: 'remark',
     meaning:
-      'The active site runs something that the standby would not run after a takeover, such as a cluster link.',
+      'A cluster link, or another item that the message names, runs at the active site but would not run at the standby after a takeover.',
     advice: 'After a takeover, create the items that the message names at the new active site.',
   },
 });

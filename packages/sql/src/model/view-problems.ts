@@ -13,21 +13,23 @@ export const viewProblems = problemCatalog({
   },
   'view.value-misfit': {
     severity: 'stalled',
-    meaning: 'A value of an input no longer fits the type of its column.',
+    meaning: 'A value in an input topic does not fit the type that the view uses for that column.',
     advice:
-      "Run the view's statement with OR REPLACE, so that the view uses the topic's current types. If you only run RESUME, the view stops at the same record again.",
+      "Run the view's CREATE statement again with OR REPLACE, so that the view uses the topic's current types. If you only run RESUME, the view stops at the same record again.",
     details: ['topic', 'partition', 'offset', 'column'],
   },
   'view.bad-record': {
     severity: 'stalled',
-    meaning: 'A record of an input is malformed, or the query cannot be computed for it.',
+    meaning:
+      "A record in an input topic is malformed, or the view's query cannot be evaluated for that record.",
     advice:
       "Change the query with CREATE OR REPLACE, or give the view the option bad_records = 'skip'.",
     details: ['topic', 'partition', 'offset'],
   },
   'view.bad-row': {
     severity: 'stalled',
-    meaning: 'A row that comes from several records cannot be computed, as when a sum overflows.',
+    meaning:
+      'The view cannot compute a result row that combines several input records, for example because a sum overflows.',
     advice:
       "Change the query with CREATE OR REPLACE, or give the view the option bad_records = 'skip'.",
   },
@@ -35,20 +37,21 @@ export const viewProblems = problemCatalog({
     severity: 'stalled',
     meaning: 'An input topic of the view was deleted, or deleted and created again.',
     advice:
-      'Make sure that the topic exists. Then rebuild a materialized view with CREATE OR REPLACE. A stream must be dropped, and created again.',
+      'Make sure that the topic exists. Then, if the view is a materialized view, rebuild it with CREATE OR REPLACE. If it is a stream, drop it and create it again.',
     details: ['topic'],
   },
   'view.output-deleted': {
     severity: 'stalled',
-    meaning: "The view's own topic was deleted, or deleted and created again.",
+    meaning: "The view's output topic was deleted, or deleted and created again.",
     advice: 'Drop the view, and create it again.',
     details: ['topic'],
   },
   'view.records-deleted': {
     severity: 'data-lost',
     meaning:
-      "Records of an input were deleted before the view had read them. The problem's details describe the first affected partition.",
-    advice: 'Raise the retention of the input. RESUME goes on without those records.',
+      "Records in an input topic were deleted before the view had read them. The problem's details describe the first affected partition.",
+    advice:
+      'Raise the retention of the input topic. To let the view continue without the deleted records, run RESUME.',
     details: ['topic', 'partition', 'fromOffset', 'toOffset'],
   },
   'view.offsets-lost': {
@@ -56,14 +59,14 @@ export const viewProblems = problemCatalog({
     meaning:
       "The offsets of the view's consumer group are lost, so the view would count records a second time if it continued.",
     advice:
-      'CREATE OR REPLACE builds a materialized view again. A stream must be dropped, and created again.',
+      'If the view is a materialized view, rebuild it with CREATE OR REPLACE. If it is a stream, drop it and create it again.',
   },
   'view.clock-ahead': {
     severity: 'stalled',
     meaning:
-      "A view with now() has reached a time that is over a minute ahead of its worker's clock. The view has discarded rows up to that time, so it cannot go back.",
+      "A view uses now(), and has already advanced to a time that is over a minute ahead of its worker's clock. The view has discarded rows up to that time, so it cannot return to an earlier time.",
     advice:
-      "Correct the clocks of all workers. If this worker's clock was behind, the view then resumes automatically. If a worker's clock was ahead, run the view's statement with OR REPLACE, which rebuilds the view.",
+      "Correct the clocks of all workers. If the clock of the view's current worker was behind, the view resumes automatically after the correction. If a worker's clock was ahead, run the view's CREATE statement again with OR REPLACE, which rebuilds the view.",
     details: ['reachedMs'],
   },
   'view.topic-denied': {
@@ -87,7 +90,7 @@ export const viewProblems = problemCatalog({
   'view.failed': {
     severity: 'stalled',
     meaning:
-      'The view has failed with an error that has no code of its own and would recur, such as an exceeded limit.',
+      'The view has failed with an error that a retry would not fix, such as an exceeded limit. There is no more specific code for this error.',
     advice: 'Correct the cause that the message names, and RESUME the view or replace it.',
   },
   'view.interrupted': {
@@ -111,31 +114,32 @@ export const viewProblems = problemCatalog({
   'view.state-unknown': {
     severity: 'stalled',
     meaning:
-      "The SQL service could not get the state or the offsets of the view's group from the cluster. The view might not be running.",
+      "The SQL service could not get the state or the offsets of the view's consumer group from the cluster. The view might not be running.",
     advice: 'Check the brokers with odradek doctor.',
   },
   'view.unclassified': {
     severity: 'stalled',
     meaning:
-      'The stored error of the view has no code that this release knows, as when a worker of release 0.4.0 has reported it.',
+      "The view's stored error has no code, or a code that this release does not know. For example, workers of release 0.4.0 report errors without codes.",
     advice: 'See the error message for the cause.',
   },
   'view.reads-null': {
     severity: 'data-in-doubt',
     meaning:
-      'A view whose query plan was made by release 0.4.0 uses fields that the newest schemas lack, and gets null for them.',
+      'A view whose query plan was made by release 0.4.0 uses fields that are missing from the newest schemas of its input topics. The view reads those fields as null.',
     advice: "Change the view's query with CREATE OR REPLACE.",
   },
   'view.keys-by-bytes': {
     severity: 'data-in-doubt',
     meaning:
-      'A view whose query plan was made by release 0.4.0 compares keys by their bytes, although the key schema has several versions.',
-    advice: "Run the view's statement again with OR REPLACE.",
+      'A view whose query plan was made by release 0.4.0 compares keys by their serialized bytes. The key schema has several versions, so the view may count one key as two different keys.',
+    advice: "Run the view's CREATE statement again with OR REPLACE.",
     details: ['topic'],
   },
   'view.schemas-unchecked': {
     severity: 'remark',
-    meaning: "The schemas of the view's inputs cannot be checked.",
+    meaning:
+      'The SQL service cannot check whether the current schemas of the input topics still fit the view.',
     advice: 'Check the schema registry.',
   },
 });
