@@ -41,7 +41,7 @@ it lists them in the field \`codes\` of each finding.
 | [\`tier.*\`](#tier) | \`odradek doctor\` | The result of \`admin.describeGauges\` has the code in \`code\`, and the problem's details in \`records\`. |
 | all other codes, which belong to connectors | \`odradek connect status NAME\` | The problems are in the connector's [status and metrics](README.md#status). |
 
-Some problems come with details, which are named values that are listed below for each code. The detail \`toOffset\` is exclusive: it is the first
+Besides its code and message, a problem can have details: named values, such as a topic or an offset. The section of each code lists its details. The detail \`toOffset\` is exclusive: it is the first
 offset after the affected range.
 
 A node that runs release 0.4.0 reports the problems of views, links and tiered storage without codes. Such problems are still shown, with general advice.

@@ -178,7 +178,7 @@ export class PartialError extends ClientError {
   }
 }
 
-/** Throws a single failure as it is, and several as a `PartialError`. */
+/** Throws the failure itself if only one item was asked for, and otherwise a `PartialError`. */
 export function throwFailures(failures: ReadonlyMap<string, ClientError>, asked: number): void {
   const [first] = failures.values();
   if (first === undefined) return;

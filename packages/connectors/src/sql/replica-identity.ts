@@ -2,4 +2,4 @@
 
 /** PostgreSQL 18 refuses the updates of a table whose identity has a column that is not published. */
 export const FULL_IDENTITY =
-  'REPLICA IDENTITY FULL (from PostgreSQL 18 on, only without generated columns)';
+  'REPLICA IDENTITY FULL (in PostgreSQL 18 and later, only if the table has no generated columns)';
