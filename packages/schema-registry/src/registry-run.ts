@@ -2,7 +2,6 @@
 import { Client, type ClientOptions } from '@odradek/client/any-world';
 import { type AccessControl, forward, type HttpService, Router } from '@odradek/rest';
 import type { CompatibilityLevel } from '@odradek/schemas';
-import { firstSchemaIdOf } from '@odradek/wire/sites';
 import type { TlsOptions, World } from '@odradek/world';
 import { withTimeout } from '@odradek/world/node';
 import { Election } from './leader/election.ts';
@@ -70,8 +69,7 @@ export class RegistryRun {
       const { signal } = registry.#stopping;
       registry.#clusterId = (await registry.#client.admin().describeCluster({ signal })).clusterId;
       await registry.#store.start();
-      const firstId = firstSchemaIdOf(registry.#store.topic.term);
-      registry.#catalog = { ...registry.#catalog, firstId };
+      registry.#catalog = { ...registry.#catalog, term: registry.#store.topic.term };
       return registry;
     } catch (error) {
       await registry.stop();

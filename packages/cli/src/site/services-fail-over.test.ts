@@ -7,7 +7,7 @@ import { RegistryClient } from '@odradek/client/schema-registry';
 import { sourceConnector } from '@odradek/connect';
 import { startWorker } from '@odradek/connect/worker';
 import { KafkaStreams, StreamsBuilder } from '@odradek/streams';
-import { firstSchemaIdOf } from '@odradek/wire/sites';
+import { SCHEMA_IDS_PER_TERM } from '@odradek/wire/sites';
 import { NodeReport, pause } from '@odradek/world/node';
 import { eventually } from '@odradek/world/testing';
 import { description, silent } from '../../../connect/src/testing/stage.ts';
@@ -212,7 +212,7 @@ test('a registry forgets the lost schemas, and does not reuse their ids', async 
   await until(async () =>
     assert.deepEqual(await (await fetch(`${url}/subjects`)).json(), ['kept']),
   );
-  assert.partialDeepStrictEqual(await register('new', 'string'), { id: firstSchemaIdOf(1) });
+  assert.partialDeepStrictEqual(await register('new', 'string'), { id: SCHEMA_IDS_PER_TERM + 2 });
 });
 
 test('the SQL catalog forgets the lost tables', () =>

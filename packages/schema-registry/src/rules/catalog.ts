@@ -9,8 +9,8 @@ export interface Catalog {
   readonly parser: SchemaParser;
   /** For subjects whose configs name none. */
   readonly defaultLevel: CompatibilityLevel;
-  /** The lowest id for a new schema. A site that was lost may have given out those below. */
-  readonly firstId?: number;
+  /** How often a standby site has taken over; 0 by default. */
+  readonly term?: number;
 }
 
 export interface Decision<Result> {

@@ -20,6 +20,7 @@ import type { Catalog, Decision } from './catalog.ts';
 import { faultsOf } from './compatibility.ts';
 import { configInForce } from './config.ts';
 import { visible } from './find.ts';
+import { entriesOfNewTerm, ID_MAX, nextId } from './ids.ts';
 import { findSame, findWithItsContract } from './look-up.ts';
 import { checkWritable, modeInForce } from './mode.ts';
 
@@ -37,8 +38,6 @@ interface Registration extends Schema {
   /** Skips the check of compatibility. */
   readonly force: boolean;
 }
-
-const INT32_MAX = 2 ** 31 - 1;
 
 /** The version that has the schema already. Most registrations end here, without a write. */
 export async function findRegistered(
@@ -80,10 +79,10 @@ export async function register(
     id === undefined
       ? await nextVersion(catalog, request, next)
       : await importedVersion(catalog, request, id, next);
-  if (Math.max(added.id, added.version) > INT32_MAX) {
-    throw errors.notPermitted(`Ids and versions end at ${INT32_MAX}. Use another context.`);
+  if (Math.max(added.id, added.version) > ID_MAX) {
+    throw errors.notPermitted(`Ids and versions end at ${ID_MAX}. Use another context.`);
   }
-  return { entries: entriesFor(state, added), result: added };
+  return { entries: [...entriesOfNewTerm(catalog), ...entriesFor(state, added)], result: added };
 }
 
 function checkMode(state: RegistryState, { subject, id }: Registration): void {
@@ -179,12 +178,12 @@ async function withText(
 }
 
 /** A schema has one id in all subjects of a context. */
-function idFor({ state, firstId = 1 }: Catalog, candidate: Candidate, guid: string): number {
+function idFor(catalog: Catalog, candidate: Candidate, guid: string): number {
   const context = contextOf(candidate.subject);
-  const same = state
+  const same = catalog.state
     .withGuid(guid)
     .find((each) => contextOf(each.subject) === context && isSameSchema(each, candidate));
-  return same?.id ?? Math.max((state.highestIds.get(context) ?? 0) + 1, firstId);
+  return same?.id ?? nextId(catalog, context);
 }
 
 function versionOf(

@@ -29,5 +29,6 @@ export function removalOf(
   const removals = versions
     .toReversed()
     .map(({ subject, version }): Entry => ({ type: 'remove version', subject, version }));
-  return [{ type: 'highest ids', ids: Object.fromEntries(state.highestIds) }, ...removals];
+  const ids = Object.fromEntries(state.highestIds);
+  return [{ type: 'highest ids', ids, term: state.termOfIds }, ...removals];
 }

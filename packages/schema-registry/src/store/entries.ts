@@ -26,7 +26,12 @@ export type Entry =
   | { readonly type: 'mode'; readonly scope: string; readonly mode: Mode | undefined }
   | { readonly type: 'context'; readonly context: string; readonly exists: boolean }
   /** By context. Keeps the ids of removed versions from being used again after a compaction. */
-  | { readonly type: 'highest ids'; readonly ids: Readonly<Record<string, number>> };
+  | {
+      readonly type: 'highest ids';
+      readonly ids: Readonly<Record<string, number>>;
+      /** The last term for which ids were skipped. */
+      readonly term: number;
+    };
 
 export interface StoredRecord {
   readonly key: Buffer | string | null;
@@ -88,7 +93,10 @@ function keyAndValue(entry: Entry): [key: object, value: object | undefined] {
       return [{ keytype: 'CONTEXT', ...value, magic: 0 }, entry.exists ? value : undefined];
     }
     case 'highest ids':
-      return [{ keytype: 'NOOP', magic: 0 }, { highestIds: entry.ids }];
+      return [
+        { keytype: 'NOOP', magic: 0 },
+        { highestIds: entry.ids, term: entry.term || undefined },
+      ];
   }
 }
 
@@ -96,7 +104,10 @@ const keyType = z.object({ keytype: z.string(), subject: optional(z.string()) })
 const withVersion = z.object({ version: z.int32() });
 const withContext = z.object({ context: z.string() });
 const withMode = z.object({ mode: z.enum(modes) });
-const withIds = z.object({ highestIds: z.record(z.string(), z.int32()) });
+const withIds = z.object({
+  highestIds: z.record(z.string(), z.int32()),
+  term: optional(z.int32()),
+});
 const versionType = z.extend(schemaType, { id: z.int32(), deleted: optional(z.boolean()) });
 
 /** Returns `undefined` for records that change nothing here. Throws if a record is malformed. */
@@ -133,8 +144,11 @@ export function decodeEntry(record: StoredRecord): Entry | undefined {
       };
     case 'CONTEXT':
       return { type: 'context', ...withContext.parse(key), exists };
-    case 'NOOP':
-      return exists ? { type: 'highest ids', ids: withIds.parse(value).highestIds } : undefined;
+    case 'NOOP': {
+      if (!exists) return undefined;
+      const { highestIds, term = 0 } = withIds.parse(value);
+      return { type: 'highest ids', ids: highestIds, term };
+    }
     default:
       return undefined;
   }

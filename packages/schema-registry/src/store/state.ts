@@ -11,6 +11,8 @@ export class RegistryState {
   readonly contexts = new Set<string>([DEFAULT_CONTEXT]);
   /** By context; includes the ids of versions that were removed. */
   readonly highestIds = new Map<string, number>();
+  /** The last term for which ids were skipped (`rules/ids.ts`). */
+  termOfIds = 0;
   /** Grows when a version is removed or replaced, which makes cached answers invalid. */
   removalCount = 0;
 
@@ -82,6 +84,7 @@ export class RegistryState {
         else if (entry.context !== DEFAULT_CONTEXT) this.contexts.delete(entry.context);
         return;
       case 'highest ids':
+        this.termOfIds = entry.term;
         for (const [context, id] of Object.entries(entry.ids)) this.#useId(context, id);
     }
   }

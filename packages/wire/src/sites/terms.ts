@@ -7,6 +7,7 @@
 const EPOCHS_PER_TERM = 2 ** 20;
 /** Producer ids may begin with the time in milliseconds. */
 const PRODUCER_IDS_PER_TERM = 2 ** 42;
+export const SCHEMA_IDS_PER_TERM: number = 2 ** 20;
 /** Leader epochs and schema ids have 31 bits. */
 export const TERM_MAX = 2047;
 
@@ -21,8 +22,4 @@ export function firstEpochOf(term: number): number {
 
 export function firstProducerIdOf(term: number): number {
   return term * PRODUCER_IDS_PER_TERM;
-}
-
-export function firstSchemaIdOf(term: number): number {
-  return Math.max(1, term * EPOCHS_PER_TERM);
 }
