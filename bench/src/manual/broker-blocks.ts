@@ -198,6 +198,6 @@ function controller(run: Results): string[] {
   return [
     ...table(columns, controllerEvents),
     '',
-    `At that size, each node's copy of the metadata takes ${rounded(heapMb)} MB of heap, and a snapshot of the metadata has ${rounded(snapshotMb)} MB.`,
+    `At that size, each node's copy of the metadata takes ${rounded(heapMb)} MB of heap, and a snapshot of the metadata takes ${rounded(snapshotMb)} MB.`,
   ];
 }
