@@ -5,6 +5,10 @@ const PROOF_SEED_COUNT = 1000;
 /** Each takes about ten times as long as others. */
 const VIEWS_SEED_COUNT = 100;
 
+/** These take up to an hour and a half. In pieces, they use all cores, and an interruption loses little. */
+const SLOW_WORKLOADS = new Set(['connect', 'registry', 'streams', 'backup', 'links', 'sites']);
+const PIECE_COUNT = 5;
+
 const inClusters = (workload: string): string[] => ['--nodes', 'any', '--workload', workload];
 const sitePairs = ['--workload', 'site-pairs', '--fault-ms', '10000'];
 const sickNode = ['--workload', 'sick-node'];
@@ -38,20 +42,32 @@ export const simulationParts: readonly Part[] = [
 ];
 
 export function simulationProofs(seed: number): Part[] {
-  const many = [...seeds(seed, seed + PROOF_SEED_COUNT - 1), '--once', '--no-shrink'];
-  const few = [...seeds(seed, seed + VIEWS_SEED_COUNT - 1), '--once', '--no-shrink'];
+  const few = eachOnce(seed, VIEWS_SEED_COUNT);
   return [
     // The 48 fixed seeds and the past failures run twice, and both runs must be the same.
     simulation('fixed-seeds', []),
     simulation('fixed-links', [...inClusters('cluster-links'), ...seeds(1, 8)]),
     simulation('fixed-sites', [...sitePairs, ...seeds(1, 2), '--once']),
     simulation('fixed-sicknesses', [...sickNode, ...seeds(1, 12), '--once']),
-    ...Object.entries(proofFlags).map(([name, flags]) => simulation(name, [...many, ...flags])),
+    ...Object.entries(proofFlags).flatMap(([name, flags]) => manySeeds(name, flags, seed)),
     simulation('views', [...few, ...inClusters('sql-views')]),
     simulation('views-sick', [...few, '--nodes', '3', '--workload', 'sql-views-sick']),
     year('twelve-days', ['--short']),
     year('year', ['--seed', `${seed}`]),
   ];
+}
+
+function manySeeds(name: string, flags: readonly string[], first: number): Part[] {
+  if (!SLOW_WORKLOADS.has(name))
+    return [simulation(name, [...eachOnce(first, PROOF_SEED_COUNT), ...flags])];
+  const count = PROOF_SEED_COUNT / PIECE_COUNT;
+  return Array.from({ length: PIECE_COUNT }, (_, index) =>
+    simulation(`${name}/${index + 1}`, [...eachOnce(first + index * count, count), ...flags]),
+  );
+}
+
+function eachOnce(first: number, count: number): string[] {
+  return [...seeds(first, first + count - 1), '--once', '--no-shrink'];
 }
 
 function seeds(from: number, to: number): string[] {
