@@ -414,3 +414,58 @@ test('a new replica counts for min.insync.replicas once it may lead', () => {
     assert.equal(leader.minInSync, minimum);
   }
 });
+
+suite('a replica on a sick broker', () => {
+  function caughtUp(isr: readonly number[], minimum: number, sick: readonly number[]): TestLeader {
+    const tested = new TestLeader(isr);
+    tested.rules.minInSyncReplicas = minimum;
+    for (const id of sick) tested.sick.add(id);
+    tested.fetch(2, 0);
+    tested.fetch(3, 0);
+    return tested;
+  }
+
+  test('leaves the in-sync replicas, unless it leads or min.insync.replicas needs it', () => {
+    const cases = [
+      { minimum: 1, sick: [3], leaving: [3] },
+      { minimum: 1, sick: [1], leaving: undefined },
+      { minimum: 1, sick: [1, 2, 3], leaving: [2, 3] },
+      { minimum: 2, sick: [2, 3], leaving: [2] },
+      { minimum: 3, sick: [2, 3], leaving: undefined },
+    ];
+    for (const { minimum, sick, leaving } of cases) {
+      const { leader, nowMs } = caughtUp([1, 2, 3], minimum, sick);
+      assert.deepEqual(leader.proposeShrink(0, nowMs)?.changed, leaving, `${minimum}, ${sick}`);
+    }
+  });
+
+  test('stays while a late replica leaves', () => {
+    const tested = caughtUp([1, 2, 3], 2, [3]);
+    tested.nowMs += 101;
+    tested.endOffset = 5;
+    tested.fetch(3, 5);
+    assert.deepEqual(tested.leader.proposeShrink(5, tested.nowMs)?.changed, [2]);
+  });
+
+  test('joins only while the partition has too few in-sync replicas', () => {
+    assert.equal(caughtUp([1, 2], 2, [3]).leader.proposeExpansion(3), undefined);
+    assert.deepEqual(caughtUp([1], 2, [3]).leader.proposeExpansion(3)?.changed, [3]);
+  });
+
+  test('holds back the low watermark only while it is in sync', () => {
+    assert.equal(caughtUp([1], 1, [2, 3]).leader.lowWatermark(5), 5);
+    assert.equal(caughtUp([1, 3], 1, [2, 3]).leader.lowWatermark(5), 0);
+    assert.equal(caughtUp([1], 1, [2]).leader.lowWatermark(5), 0, 'broker 3 is not sick');
+  });
+
+  test('counts like any other if the caller does not say which brokers are sick', () => {
+    const leader = new PartitionLeader(
+      { id: 1, brokerEpoch: () => 10, highWatermark: 0 },
+      { epochOf: () => 20, isShuttingDown: () => false },
+      { lagTimeMaxMs: 100, minInSyncReplicas: 1 },
+    );
+    const partition = { replicas: [1, 2], isr: [1], leaderEpoch: 0, partitionEpoch: 0 };
+    leader.update(partition, { endOffset: 5, nowMs: 0 });
+    assert.equal(leader.lowWatermark(5), -1);
+  });
+});

@@ -7,6 +7,7 @@ export class TestLeader {
     [3, 30],
   ]);
   readonly shuttingDown = new Set<number>();
+  readonly sick = new Set<number>();
   readonly rules = { lagTimeMaxMs: 100, minInSyncReplicas: 1 };
   readonly leader: PartitionLeader;
   nowMs = 1000;
@@ -18,6 +19,7 @@ export class TestLeader {
       {
         epochOf: (id) => this.epochs.get(id) ?? -1,
         isShuttingDown: (id) => this.shuttingDown.has(id),
+        isAvoided: (id) => this.sick.has(id),
       },
       this.rules,
     );
