@@ -44,6 +44,8 @@ const place = (value: Value | undefined) => Number(value ?? 99);
 const sortedBy = (rows: Row[], index: number) =>
   rows.toSorted((a, b) => place(a[index]) - place(b[index]) || place(a[X]) - place(b[X]));
 const complete = (rows: Row[]) => rows.filter((row) => row[X] !== null && row[Y] !== null);
+const firstOf = (values: Value[], limit: number) =>
+  values.length > 0 ? values.slice(0, limit) : null;
 
 /** Each call, and what SQL makes of the rows of a group. */
 const meanings: [AggregateCall, (rows: Row[]) => Value | undefined][] = [
@@ -66,6 +68,19 @@ const meanings: [AggregateCall, (rows: Row[]) => Value | undefined][] = [
   [
     callOf('sum', [X], { isDistinct: true, filter: FLAG }),
     (rows) => sumOf([...new Set(present(flagged(rows), X))]),
+  ],
+  [callOf('min', [X], { parameters: [1] }), (rows) => firstOf(present(rows, X).sort(), 1)],
+  [
+    callOf('max', [X], { parameters: [3] }),
+    (rows) => firstOf(present(rows, X).sort().reverse(), 3),
+  ],
+  [
+    callOf('min', [X], { parameters: [2], isDistinct: true }),
+    (rows) => firstOf([...new Set(present(rows, X))].sort(), 2),
+  ],
+  [
+    callOf('arg_min', [X, Y], { parameters: [2] }),
+    (rows) => firstOf(present(sortedBy(complete(rows), Y), X), 2),
   ],
   [callOf('list', [X], { order: by(Y) }), (rows) => sortedBy(rows, Y).map((row) => row[X] ?? null)],
 ];
@@ -129,9 +144,9 @@ test('NaN is above all numbers, and equal to itself', () => {
 });
 
 test('a minimum does not change for a value that compares as equal', () => {
-  const calls = [callOf('min', [0], { type: double })];
+  const calls = [[], [1]].map((parameters) => callOf('min', [0], { type: double, parameters }));
   const operator = new DrivenOperator(grouping(growing(double), calls, 0));
-  assert.deepEqual(operator.add([0], [-0]).settle(), [[[0], 1]]);
+  assert.deepEqual(operator.add([0], [-0]).settle(), [[[0, [0]], 1]]);
 });
 
 test('an extreme is stored as its value if that alone gives its order, and else with a key', () => {
@@ -269,6 +284,14 @@ test('combined rows give the same result, with one row for each group and flush'
     ['a', 5, 11, 2, 3],
     ['b', 1, null, null, null],
   ]);
+});
+
+test('combined rows give the highest values of all senders, up to the count', () => {
+  const plan = grouping(growing(integer), [callOf('max', [0], { parameters: [3] })], 0);
+  const operator = new DrivenOperator(plan, { takes: 'combined rows' });
+  sendCombined(plan, operator, [[1], [7], [4], [2]]);
+  sendCombined(plan, operator, [[3], [7]]);
+  operator.assertRows([[[7, 7, 4]]]);
 });
 
 test('a group goes when combined rows take back its last row', () => {

@@ -1,13 +1,16 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import { call, constant } from '../plan/expression.ts';
+import { call, column, constant } from '../plan/expression.ts';
 import type { Clock } from '../plan/relation.ts';
+import { valueKey } from '../state/key-format.ts';
+import { encodeRow } from '../state/row-format.ts';
 import { Dice } from '../testing/dice.ts';
 import {
   changing,
   DrivenOperator,
   integer,
   readCountOf,
+  text,
   watermark,
 } from '../testing/driven-operator.ts';
 
@@ -21,13 +24,29 @@ const recent: Clock = {
   floor: moving,
 };
 
+const withoutFloor: Clock = { ...recent, floor: undefined };
+
 function at(nowMs: number, operator: DrivenOperator): DrivenOperator {
   operator.nowMs = nowMs;
   return operator;
 }
 
+function assertPosition(
+  operator: DrivenOperator,
+  timeMs: number,
+  value: number,
+  floor?: number,
+): void {
+  const floorKey = floor === undefined ? '' : valueKey(floor, integer);
+  assert.equal(
+    operator.stored.get('\x01position'),
+    encodeRow([[timeMs, valueKey(value, integer), floorKey], null, '']),
+  );
+}
+
 test('a result changes as time passes, and its row is then forgotten', () => {
   const operator = at(100, new DrivenOperator(recent)).add([50], [95], [105], [null]);
+  assert.equal(operator.entryCountOf(0), 2);
   operator.settle();
   operator.assertRows([
     [50, false],
@@ -52,7 +71,121 @@ test('nothing is read or stored while no row is due', (t) => {
     readCountOf(t, () => at(400, operator).settle()),
     0,
   );
+  at(450, operator.restart()).settle();
   assert.deepEqual(operator.stored, stored);
+});
+
+test('nothing is emitted or stored before the first row', () => {
+  const operator = at(100, new DrivenOperator(recent));
+  assert.deepEqual([operator.settle(), operator.stored.size], [[], 0]);
+});
+
+test('a move reads only the rows that it passes, and emits only those whose result changes', (t) => {
+  const readCountWith = (...others: number[]) => {
+    const operator = at(100, new DrivenOperator(withoutFloor));
+    operator.add([90], [95], ...others.map((value) => [value])).settle();
+    return readCountOf(t, () =>
+      assert.deepEqual(at(110, operator).settle(), [
+        [[95, true], -1],
+        [[95, false], 1],
+      ]),
+    );
+  };
+  assert.equal(readCountWith(89, 101), readCountWith());
+});
+
+test('no row is read while the other side stays the same, as current_date does', (t) => {
+  const hundreds = call('//', integer, watermark, constant(100, integer));
+  const operator = at(100, new DrivenOperator({ ...withoutFloor, moving: hundreds })).add([1]);
+  operator.settle();
+  assert.equal(
+    readCountOf(t, () => at(199, operator).settle()),
+    0,
+  );
+});
+
+test('a row that is equal to the other side meets only the comparisons that allow it', () => {
+  const results = [
+    ['<', false],
+    ['<=', true],
+    ['=', true],
+    ['>=', true],
+    ['>', false],
+  ] as const;
+  for (const [comparison, result] of results)
+    at(100, new DrivenOperator({ ...recent, comparison }))
+      .add([90])
+      .assertRows([[90, result]]);
+});
+
+test('a move visits no more rows in a turn than the budget allows', () => {
+  const operator = at(100, new DrivenOperator(withoutFloor)).add([91], [92], [93], [94]);
+  operator.settle();
+  const movedWith = (budget: number) =>
+    at(110, operator.restart())
+      .settle(-Infinity, budget)
+      .filter(([, weight]) => weight > 0)
+      .map(([[value]]) => value);
+  assert.deepEqual([0, 2, 1].map(movedWith), [[], [91, 92], [93]]);
+  operator.takeBack([94]);
+  assert.deepEqual(movedWith(0), []);
+  assertPosition(operator, 110, 100);
+});
+
+test('the time is stored with the other side and the highest floor so far', () => {
+  const floor = call('%', integer, watermark, constant(50, integer));
+  const operator = at(120, new DrivenOperator({ ...recent, floor })).add([125]);
+  operator.settle();
+  assertPosition(operator, 120, 110, 20);
+  at(140, operator).settle();
+  assertPosition(operator, 140, 130, 40);
+  at(160, operator).add([500]).settle();
+  assertPosition(operator, 160, 150, 40);
+});
+
+test('the time is stored when a row is forgotten, even if no result changes', () => {
+  const floor = call('-', integer, watermark, constant(60, integer));
+  const operator = at(100, new DrivenOperator({ ...recent, floor })).add([50]);
+  operator.settle();
+  assert.deepEqual(at(120, operator).settle(), []);
+  assert.equal(operator.entryCountOf(0), 0);
+  assertPosition(operator, 120, 110, 60);
+});
+
+test('while the other side fails, all results are null, and that is reported once', () => {
+  const tiny = call(
+    'cast',
+    { kind: 'tinyint' },
+    call('%', integer, watermark, constant(200, integer)),
+  );
+  const operator = at(150, new DrivenOperator({ ...withoutFloor, moving: tiny })).add([10], [90]);
+  const steps = [
+    [160, null, null, 1],
+    [250, false, true, 1],
+    [330, null, null, 2],
+    [340, null, null, 2],
+  ] as const;
+  for (const [nowMs, low, high, rejectionCount] of steps) {
+    at(nowMs, operator).settle();
+    operator.assertRows(
+      [
+        [10, low],
+        [90, high],
+      ],
+      `the result at ${nowMs}`,
+    );
+    assert.equal(operator.restart().rejections.length, rejectionCount);
+  }
+  assert.match(operator.rejections.join(), /TINYINT/);
+});
+
+test('a fault of the program is not taken for a failure of the other side', () => {
+  const operator = new DrivenOperator({
+    ...withoutFloor,
+    moving: call('upper', text, column(0, text)),
+  });
+  assert.throws(() => operator.add([1]), TypeError);
+  assert.deepEqual(operator.rejections, []);
 });
 
 test('a clock that goes back holds the time, also after a restart', () => {
@@ -62,13 +195,14 @@ test('a clock that goes back holds the time, also after a restart', () => {
   assert.deepEqual(at(101, operator).takeBack([95]).settle(), [[[95, false], -1]]);
 });
 
-test('a time that is far ahead of the clock is a problem, until the clock has reached it', () => {
+test('a time that is more than a minute ahead of the clock is a problem', () => {
   const operator = at(100, new DrivenOperator(recent)).add([95]);
   at(1_000_000, operator).settle();
-  assert.throws(() => at(200, operator.restart()).settle(), {
+  assert.throws(() => at(939_999, operator.restart()).settle(), {
+    message: /^Its now\(\) has reached 1970-01-01T00:16:40.000Z, which is ahead of the clock/,
     problem: { code: 'view.clock-ahead', details: { reachedMs: 1_000_000 } },
   });
-  assert.deepEqual(at(999_000, operator.restart()).settle(), []);
+  assert.deepEqual(at(940_000, operator.restart()).settle(), []);
 });
 
 test('rows come and go while a move takes many turns, in either direction', () => {

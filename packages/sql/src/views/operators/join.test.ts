@@ -1,12 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { booleanType, call, column, type Expression } from '../plan/expression.ts';
-import type { Join, JoinKind } from '../plan/relation.ts';
+import { at, type Join, type JoinKind } from '../plan/relation.ts';
 import { valueKey } from '../state/key-format.ts';
 import { decodeRow, encodeRow } from '../state/row-format.ts';
 import {
   assertLikeModel,
   changing,
+  contextOn,
   DrivenOperator,
   expiryBy,
   growing,
@@ -14,6 +15,7 @@ import {
   text,
 } from '../testing/driven-operator.ts';
 import type { Row } from '../values/value.ts';
+import { Dataflow } from './dataflow.ts';
 
 /** `ON l.key = r.key AND l.time <= r.time` */
 function joinOf(kind: JoinKind, leftOf = changing, rightOf = leftOf): Join {
@@ -164,10 +166,21 @@ test('a row is not stored if the other side is past it, but it still meets what 
   join.sideWatermarksMs = [100];
   join.add(['a', 1]).settle(0);
   const before = new Map(join.stored);
-  assert.deepEqual(join.addRight(['a', 99]).settle(0), [[['a', 1, 'a', 99], 1]]);
+  assert.deepEqual(join.addRight(['a', 99]).settle(), [[['a', 1, 'a', 99], 1]]);
   assert.deepEqual(join.stored, before);
   join.addRight(['a', 100]).settle(0);
   assert.deepEqual(join.restart().add(['a', 100]).settle(0), [[['a', 100, 'a', 100], 1]]);
+});
+
+test('without a watermark for each side, rows expire by that of the view', () => {
+  const stored = new Map<string, string>();
+  const dataflow = new Dataflow(contextOn(stored));
+  const inputs = dataflow.add({ ...joinOf('inner'), leftExpiry: expiryBy(1) }, 1, () => undefined);
+  at(inputs, 0)(['a', 10], 1);
+  dataflow.settle(10, { left: Infinity });
+  assert.notEqual(stored.size, 0);
+  dataflow.settle(11, { left: Infinity });
+  assert.equal(stored.size, 0);
 });
 
 test('a scanned side finds its rows at any time, in any order and before they are stored', () => {

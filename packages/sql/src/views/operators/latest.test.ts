@@ -16,11 +16,11 @@ function record(key: string | null, place: Place, value: string | null = 'v'): R
   return [key, ...place, value !== null, value];
 }
 
-const ofEvents = () =>
+const ofEvents = (placeholders?: string[]) =>
   new DrivenOperator({
     op: 'latest',
     input: growing(...types, text, text, text),
-    changes: { operation: 5, values: [6, 7] },
+    changes: { operation: 5, values: [6, 7], placeholders },
   });
 
 function event(key: string | null, place: Place, op: string | null, ...values: Value[]): Row {
@@ -106,6 +106,16 @@ test('a value that an update has left out is that of the event before it', () =>
     operator.restart().add(event('a', [0, 1, 0], 'u', leftOut, ['new', 1, null]));
     operator.assertRows([event('a', [0, 1, 0], 'u', 'large', ['new', 1, null])]);
   }
+});
+
+test('a further placeholder counts beside the usual one, and only in a plan that names it', () => {
+  const events = [event('a', [0, 0, 0], 'c', 'x', 'y'), event('a', [0, 1, 0], 'u', '?', UNCHANGED)];
+  ofEvents(['?'])
+    .add(...events)
+    .assertRows([event('a', [0, 1, 0], 'u', 'x', 'y')]);
+  ofEvents()
+    .add(...events)
+    .assertRows([event('a', [0, 1, 0], 'u', '?', 'y')]);
 });
 
 test('without such an event the update is a bad record, and the placeholder is never a value', () => {

@@ -2,7 +2,14 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { SqlType } from '../../model/types.ts';
 import { booleanType, call, column, constant, type Expression } from '../plan/expression.ts';
-import { changing, DrivenOperator, integer, text } from '../testing/driven-operator.ts';
+import {
+  assertLikeModel,
+  changing,
+  DrivenOperator,
+  integer,
+  text,
+} from '../testing/driven-operator.ts';
+import type { Row } from '../values/value.ts';
 
 const list: SqlType = { kind: 'list', items: integer };
 const input = changing(text, text);
@@ -43,10 +50,12 @@ test('a filter passes a row only if each condition is true, and null is not', ()
 
 test('a row that fails is skipped, and reported when it comes but not when it goes', () => {
   const conditions = [call('>', booleanType, asNumber, constant(0, integer))];
+  const lists = [call('list_value', list, asNumber)];
   for (const operator of [
     projection(asNumber),
     new DrivenOperator({ op: 'filter', input, conditions }),
-    new DrivenOperator({ op: 'unnest', input, lists: [call('list_value', list, asNumber)] }),
+    new DrivenOperator({ op: 'unnest', input, lists }),
+    new DrivenOperator({ op: 'unnest', input, lists, outerConditions: [] }),
   ]) {
     assert.deepEqual(operator.add(['x', null]).settle(), []);
     assert.equal(operator.rejections.length, 1);
@@ -71,6 +80,26 @@ test('unnest has a row for each item of the longest list, and fills the others w
     [[[1], [2, 3], null, 3], 2],
     [[[4], null, 4, null], 1],
   ]);
+});
+
+test('a left join with unnest has the items that meet its conditions, or else the row with nulls', () => {
+  const outerConditions = [call('>', booleanType, column(2, integer), column(0, integer))];
+  const lists = [column(1, list)];
+  assertLikeModel(
+    { op: 'unnest', input: changing(integer, list), lists, outerConditions },
+    {
+      randomRow: (dice) => [dice.below(3), dice.pick([null, [], [null], [1], [2, 0, 2, 3]])],
+      resultOf: (rows) =>
+        rows.flatMap((row): Row[] => {
+          const items = ((row[1] ?? []) as Row).filter(
+            (item) => item !== null && Number(item) > Number(row[0]),
+          );
+          return items.length > 0
+            ? items.map((item) => [...row, item, true])
+            : [[...row, null, null]];
+        }),
+    },
+  );
 });
 
 test('equal rows are added up before they are multiplied, if all lists are constant', () => {
