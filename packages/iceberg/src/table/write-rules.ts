@@ -37,7 +37,8 @@ const demands = new Map<string, readonly string[]>([
 
 /** These only tune the size of files or the speed of queries. */
 const tunings = [
-  /^write\.(delete\.)?parquet\.(?!compression-codec$|row-group-size-bytes$)/,
+  /^write\.parquet\.(?!compression-codec$|row-group-size-bytes$)/,
+  /^write\.delete\.parquet\./,
   /^write\.metadata\.compression-codec$/,
 ];
 
