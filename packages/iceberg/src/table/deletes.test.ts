@@ -90,6 +90,10 @@ test('a delete file has the columns of the specification, and the whole path as 
     [0, Content.positionDeletes, 4, path],
   );
   assert.deepEqual([entry.lower_bounds, entry.upper_bounds], [bounds, bounds]);
+  assert.deepEqual(
+    entry.value_counts,
+    [PATH_ID, POSITION_ID].map((key) => ({ key, value: 4 })),
+  );
 });
 
 test('another process reads each of many positions', async () => {
@@ -145,7 +149,10 @@ test('a delete file that lacks one of its columns is an error', async () => {
   ]) {
     const { lake, deletes, commit } = await takenTable();
     const base = await commit(listedFile('a'), foreignDeletes(lake, [['a', 0]], ids));
-    await assert.rejects(deletedIn(deletes, base, 'a'), /foreign.* lacks the columns of a delete/);
+    await assert.rejects(deletedIn(deletes, base, 'a'), {
+      code: 'iceberg.file-unreadable',
+      message: /foreign.* lacks the columns of a delete/,
+    });
   }
 });
 
@@ -178,4 +185,22 @@ test('positions are forgotten when a later state of the table lacks their file',
   assert.deepEqual([await deletedIn(deletes, base, 'a'), lake.readPaths.length], [[1], 0]);
   assert.deepEqual(await deletedIn(deletes, { ...before }, 'a'), []);
   assert.deepEqual([await deletedIn(deletes, base, 'a'), lake.readPaths.length], [[1], 1]);
+});
+
+test("any writer's delete file is unused once none of its data files is in the table", async () => {
+  const { lake, deletes, store, commit } = await takenTable();
+  const foreign = (...paths: string[]) =>
+    foreignDeletes(
+      lake,
+      paths.map((path) => [path, 0]),
+    );
+  const naming = (path: string) =>
+    listedFile(`of-${path}`, { content: Content.positionDeletes, referenced_data_file: path });
+  const unused = [await store('gone', 1), naming('gone'), foreign('gone', 'lost')];
+  const used = [await store('a', 1), naming('a'), foreign('a', 'gone')];
+  const base = await commit(listedFile('a'), ...used, ...unused);
+  assert.deepEqual(
+    new Set((await deletes.unusedIn(base)).map(({ path }) => path)),
+    new Set(unused.map(({ file }) => file.file_path)),
+  );
 });

@@ -1,5 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import type { Properties } from '../format/metadata.ts';
 import { MemoryLake } from '../testing/memory-lake.ts';
 
 const PREFIX = 'odradek-0123456789ab-';
@@ -44,6 +45,7 @@ test('our own files are listed, also by a store that lists keys alone, and can b
   assert.deepEqual(await files.listOwn(), [data, manifest]);
   await files.delete(data);
   await assert.rejects(files.read(data), {
+    code: 'iceberg.file-unreadable',
     message: `the table refers to ${data}, which does not exist`,
   });
   const store = lake.stores[0]!;
@@ -67,4 +69,49 @@ test('each folder outside of the table has a store, which gets the newest access
       ['s3://bucket/t2/data', { token: 'new' }, true],
     ],
   );
+});
+
+/** As after the commit that records the folders. */
+function filesWith(properties: Properties, lake = new MemoryLake()) {
+  const { files } = lake.open();
+  files.follow(properties);
+  files.follow({ ...properties, ...files.updates });
+  return files;
+}
+
+const spread = { 'write.data.path': '/wide', 'write.object-storage.enabled': 'true' };
+
+test('data files are spread over subfolders if the table asks for it, and are still listed', async () => {
+  const lake = new MemoryLake();
+  const files = filesWith(spread, lake);
+  const paths: string[] = [];
+  for (const number of [1, 2, 3])
+    paths.push(await files.write('parquet', { ...name, number }, bytes));
+  for (const path of paths) assert.match(path, /^\/wide\/[\da-f]{2}\/odradek-[^/]+$/);
+  assert.equal(new Set(paths.map((path) => path.split('/')[2])).size, 3);
+  lake.objects.set('/wide/00/other.parquet', bytes);
+  assert.deepEqual(await files.listOwn(), paths);
+});
+
+test("a file is the table's by its folder or its name, and a leftover if no listing finds it", () => {
+  const files = filesWith(spread);
+  const own = `${PREFIX}1-2-f00.parquet`;
+  for (const [path, isWithinTable, isLeftover] of [
+    ['/lake/t/other', true, true],
+    ['file:///lake/t/data/day=1/other', true, true],
+    ['/wide/00/other', true, true],
+    ['/lake/t/data/other..parquet', true, true],
+    ['/lake/t2/data/other', false, false],
+    ['/lake/t/../t2/other', false, false],
+    [`/lake/t/data/${own}`, true, false],
+    [`/wide/${own}`, true, false],
+    [`/wide/00/${own}`, true, false],
+    [`/lake/t/data/00/${own}`, true, true],
+    [`/wider/${own}`, true, true],
+  ] as const)
+    assert.deepEqual(
+      [files.isWithinTable(path), files.isLeftover(path)],
+      [isWithinTable, isLeftover],
+      path,
+    );
 });

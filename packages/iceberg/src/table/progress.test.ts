@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Properties, TableMetadata } from '../format/metadata.ts';
 import { emptyTable, reachedBy } from '../testing/memory-lake.ts';
-import { progressOf } from './progress.ts';
+import { progressIn, progressOf } from './progress.ts';
 
 function progressAt(sequence: number, more: object = {}) {
   return { ...reachedBy('sink'), version: 1, epoch: 1, sequence, timeMs: 0, ...more };
@@ -60,4 +60,15 @@ test('each mode is read, with the last records and the last truncation', () => {
 test('the progress of a later release is refused', () => {
   for (const more of [{ version: 2 }, { mode: 'other' }])
     assert.throws(() => progressOf(tableWith([storedAt(1, more)])), /later release/);
+});
+
+test('the last purge is read, with or without a request to erase', () => {
+  const plain = { timeMs: 900, sequence: 1, droppedCount: 2 };
+  for (const purge of [plain, { ...plain, request: { id: 'r', sequence: 1 } }])
+    assert.deepEqual(progressOf(tableWith([storedAt(1, { purge })])), progressAt(1, { purge }));
+});
+
+test("only the sink's own snapshots have a progress", () => {
+  const { snapshots } = tableWith([storedAt(1), {}, undefined]);
+  assert.deepEqual(snapshots?.map(progressIn), [progressAt(1), undefined, undefined]);
 });

@@ -11,6 +11,7 @@ async function takenTable() {
   const lake = new MemoryLake({ 'partition-specs': specs });
   const table = await lake.take();
   return {
+    table,
     async commit(added: NewFile[], removedPaths: string[] = []) {
       await table.commit(({ files }) => {
         const removed = files.filter(({ path }) => removedPaths.includes(path));
@@ -150,4 +151,28 @@ test('the summary has what was added and removed, and all totals', async () => {
     ...{ 'total-data-files': '1', 'total-records': '10', 'total-files-size': '105' },
     ...{ 'total-delete-files': '1', 'total-position-deletes': '0', 'total-equality-deletes': '1' },
   });
+});
+
+test('an added entry states its snapshot and the sequence number of its file itself', async () => {
+  const { table, commit } = await takenTable();
+  const { 'snapshot-id': id } = await commit([{ ...listedFile('a'), sequence: 1 }]);
+  const { manifests } = await table.refresh();
+  const withoutNumbers = { ...manifests[0]!, added_snapshot_id: 0, sequence_number: 0 };
+  const [entry] = await table.contents.entriesOf(withoutNumbers);
+  assert.deepEqual(
+    [entry?.snapshot_id, entry?.sequence_number, entry?.file_sequence_number],
+    [id, 1, 2],
+  );
+});
+
+test('the entry of a removed file stays until a commit is to forget it', async () => {
+  const { table, commit, entries } = await takenTable();
+  const listed = async () =>
+    (await entries()).map((own) => own.map((each) => each.data_file.file_path).join(' ')).sort();
+  await commit([listedFile('a'), listedFile('b')]);
+  await commit([], ['a']);
+  await commit([listedFile('c')]);
+  assert.deepEqual(await listed(), ['a b', 'c']);
+  await table.commit(() => ({ operation: 'replace', forgetsRemoved: true }));
+  assert.deepEqual(await listed(), ['b', 'c']);
 });

@@ -1,13 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { NodeRandom } from '@odradek/world/node';
 import { Content } from '../format/manifests.ts';
 import { currentSchema, type PartitionField, specOf } from '../format/metadata.ts';
 import type { Field } from '../format/schema.ts';
+import type { TableFailure } from '../format/table-error.ts';
 import { thisMachine } from '../format/world.ts';
 import { layoutOfFields } from '../parquet/layout.ts';
 import { idField, listedFile, MemoryLake, reachedBy } from '../testing/memory-lake.ts';
 import { PROGRESS } from './progress.ts';
-import type { Change, Table } from './table.ts';
+import { type Change, Table } from './table.ts';
 
 const append = (): Change => ({ operation: 'append' });
 const layout = layoutOfFields([idField]);
@@ -89,7 +91,10 @@ test('after a conflict, the change is prepared again on the new state, 20 times 
   // Each wait is a random part of a time that doubles. Longer ones are those of other test files.
   const waitsMs = sleeps.calls.map(({ arguments: [ms] }) => ms).filter((ms) => ms < 1);
   assert.deepEqual(waitsMs, [20 / 1024, 40 / 1024]);
-  await assert.rejects(commitWith(20), /changed the table during each of 20 commits/);
+  await assert.rejects(commitWith(20), {
+    code: 'iceberg.commit-conflict',
+    message: /changed the table during each of 20 commits/,
+  });
   assert.deepEqual([seen.length, lake.commits.length, table.progress?.sequence], [20, 2, 2]);
 });
 
@@ -98,7 +103,10 @@ test('a writer cannot commit after another has taken the table, and is told whic
   const [untaken, first] = [lake.open(), await lake.take('first')];
   const second = await lake.take('second');
   for (const table of [untaken, first])
-    await assert.rejects(table.commit(append), /of the connector second, has taken the table/);
+    await assert.rejects(table.commit(append), {
+      code: 'iceberg.fenced',
+      message: /of the connector second, has taken the table/,
+    });
   assert.equal(await second.commit(append), true);
   assert.equal(second.progress?.epoch, 2);
 });
@@ -110,7 +118,10 @@ test('a writer cannot commit after a rollback', async () => {
   const taken = lake.metadata;
   await table.commit(append);
   for (lake.metadata of [taken, empty])
-    await assert.rejects(table.commit(append), /the table was rolled back/);
+    await assert.rejects(table.commit(append), {
+      code: 'iceberg.rolled-back',
+      message: /the table was rolled back/,
+    });
 });
 
 test('a commit whose response was lost is not repeated', async (t) => {
@@ -122,7 +133,10 @@ test('a commit whose response was lost is not repeated', async (t) => {
     throw new Error('timed out');
   });
   await assert.rejects(table.commit(append), /timed out/);
-  await assert.rejects(table.commit(append), /succeeded, although the catalog did not confirm it/);
+  await assert.rejects(table.commit(append), {
+    code: 'iceberg.commit-unconfirmed',
+    message: /succeeded, although the catalog did not confirm it/,
+  });
   assert.equal(lake.commits.length, 2);
 });
 
@@ -130,7 +144,10 @@ test('a writer cannot commit to a table that was replaced or dropped', async (t)
   const lake = new MemoryLake();
   const table = await lake.take();
   lake.metadata = { ...lake.metadata, 'table-uuid': 'other' };
-  await assert.rejects(table.commit(append), /dropped or replaced/);
+  await assert.rejects(table.commit(append), {
+    code: 'iceberg.table-gone',
+    message: /dropped or replaced/,
+  });
   t.mock.method(lake, 'load', async () => undefined);
   await assert.rejects(table.commit(append), /dropped or replaced/);
 });
@@ -191,7 +208,8 @@ test('a file that cannot be read is named, with the cause', async () => {
   const table = await new MemoryLake().take();
   await table.commit(() => ({ operation: 'append', added: [listedFile('/lake/t/data/a')] }));
   const { files } = await table.refresh();
-  await assert.rejects(Array.fromAsync(table.rowsOf(files[0]!)), (error: Error) => {
+  await assert.rejects(Array.fromAsync(table.rowsOf(files[0]!)), (error: TableFailure) => {
+    assert.equal(error.code, 'iceberg.file-unreadable');
     assert.match(error.message, /^cannot read \/lake\/t\/data\/a as Parquet: .*does not exist/);
     return error.cause instanceof Error;
   });
@@ -228,4 +246,82 @@ test('a new spec gets the next id, an earlier one its id again, and the current 
   for (const transform of ['identity', 'bucket[4]', 'bucket[4]', 'identity', 'bucket[8]'])
     ids.push(await partitionBy(transform));
   assert.deepEqual(ids, [1, 2, undefined, 1, 3]);
+});
+
+test('the id of a snapshot is positive and has at most 48 bits', async (t) => {
+  const lake = new MemoryLake();
+  const world = { ...thisMachine, random: new NodeRandom() };
+  const table = new Table(lake, lake, lake.openStore, { world });
+  await table.take(() => ({ operation: 'append', reached: reachedBy('sink') }));
+  const { mock } = t.mock.method(world.random, 'integer');
+  for (const draw of [() => 0, (limit: number) => limit - 1]) {
+    mock.mockImplementation(draw);
+    await table.commit(append);
+    const id = table.metadata['current-snapshot-id'] ?? 0;
+    assert.ok(id > 0 && id < 2 ** 48, String(id));
+  }
+});
+
+test('the rules for writing are kept until the metadata changes', async () => {
+  const lake = new MemoryLake();
+  const table = lake.open();
+  const { rules } = table;
+  assert.equal(table.rules, rules);
+  lake.metadata = { ...lake.metadata, properties: { 'write.merge.mode': 'copy-on-write' } };
+  await table.refresh();
+  assert.deepEqual([rules.copiesOnWrite, table.rules.copiesOnWrite], [false, true]);
+});
+
+test('data files go to a new folder after the next commit, and another process finds them there', async () => {
+  const lake = new MemoryLake();
+  const table = await lake.take();
+  const properties = { ...lake.metadata.properties, 'write.data.path': '/new' };
+  lake.metadata = { ...lake.metadata, properties };
+  await table.refresh();
+  assert.match((await storeFile(table)).file.file_path, /^\/lake\/t\/data\//);
+  await table.commit(append);
+  const { file_path: path } = (await storeFile(table)).file;
+  assert.match(path, /^\/new\//);
+  assert.ok((await lake.open().files.listOwn()).includes(path));
+});
+
+test('the fields of the columns are recorded when the table is taken, and with each new schema', async () => {
+  const lake = new MemoryLake();
+  const table = await lake.take();
+  await table.commit(append);
+  const added = { ...idField, id: 2, name: 'a_b' };
+  const fields = [idField, { ...added, origin: { source: 'a b', isJson: true } }];
+  await table.commit(() => ({ operation: 'append', fields }));
+  assert.deepEqual(
+    lake.commits.map(({ properties }) => properties['odradek.fields']),
+    ['[[1,0,"id",false]]', undefined, '[[1,0,"id",false],[2,0,"a b",true]]'],
+  );
+  assert.deepEqual(currentSchema(lake.metadata).fields, [idField, added]);
+});
+
+test("the rules for expiry have the sink's age for snapshots, and the catalog that maintains the table", () => {
+  const lake = new MemoryLake();
+  const restrictions = { catalog: 'S3 Tables', readsPositionDeletes: true, maintainsTables: true };
+  const catalog = Object.assign(lake, { restrictions });
+  const table = new Table(catalog, lake, lake.openStore, { snapshotAgeMsMax: 1000 });
+  const { nowMs: _, ...rules } = table.expiryRules;
+  assert.deepEqual(rules, { ageMsMax: 1000, erasedBefore: 0, maintainer: 'S3 Tables' });
+});
+
+test("a request to erase expires the earlier snapshots, and a note has other writers' files in them", async () => {
+  const lake = new MemoryLake();
+  const table = await lake.take();
+  await table.commit(() => ({ operation: 'append', added: [listedFile('/lake/t/data/a')] }));
+  const purge = { timeMs: 0, sequence: 3, droppedCount: 0 };
+  await table.commit(({ files }) => ({ operation: 'replace', removed: files, reached: { purge } }));
+  assert.equal(lake.metadata.snapshots?.length, 3);
+  const reached = { purge: { ...purge, request: { id: 'r', sequence: 3 } } };
+  await table.commit(() => ({ operation: 'replace', reached }));
+  const sequences = lake.metadata.snapshots?.map((each) => each['sequence-number']);
+  assert.deepEqual(sequences, [3, 4]);
+  const notes = [...lake.objects].filter(([path]) => path.endsWith('.note'));
+  assert.deepEqual(
+    notes.map(([path, bytes]) => [table.files.ownNameOf(path)?.tag, String(bytes)]),
+    [[String(lake.metadata['current-snapshot-id']), '["/lake/t/data/a"]']],
+  );
 });
