@@ -19,10 +19,11 @@ const counts: Aggregate = {
   isFinal: true,
 };
 
+const panes = { times: [1, 2], slideMicros: 10, count: 3 };
+
 test('panes give the groups of their windows, with gaps, small budgets and restarts', () => {
   for (let seed = 0; seed < 30; seed++) {
     const dice = new Dice(seed);
-    const panes = { times: [1, 2], slideMicros: 10, count: 3 };
     const [byPane, byWindow] = [
       new DrivenOperator({ ...counts, panes }),
       new DrivenOperator(counts),
@@ -38,4 +39,29 @@ test('panes give the groups of their windows, with gaps, small budgets and resta
     assert.deepEqual(byPane.settle(1000), byWindow.settle(1000));
     assert.equal(byPane.stored.size, 0);
   }
+});
+
+test('a window with more groups than the budget allows is closed over several turns', () => {
+  const operator = new DrivenOperator({ ...counts, panes });
+  operator.add(...['a', 'b', 'c', 'd', 'e', 'f'].map((key) => [key, 20, 50]));
+  assert.equal(operator.settleInTurns(31, 2), 3);
+  assert.equal(operator.settle().length, 6);
+});
+
+test('the empty windows before the first pane need no turn', () => {
+  const operator = new DrivenOperator({ ...counts, panes }).add(['a', 20, 50]);
+  assert.equal(operator.settleInTurns(30, 0), 1);
+  assert.deepEqual(operator.settle(31), [[['a', 0, 30, 1], 1]]);
+});
+
+test('windows whose time is their only key are closed too', () => {
+  const plan = { ...counts, input: growing(integer), keyCount: 1, expiry: expiryBy(0) };
+  const operator = new DrivenOperator({ ...plan, panes: { ...panes, times: [0] } });
+  operator.add([20], [30]).settleInTurns(1000, 1);
+  operator.assertRows([
+    [0, 1],
+    [10, 2],
+    [20, 2],
+    [30, 1],
+  ]);
 });
