@@ -4,6 +4,7 @@ import { call, column, constant } from '../plan/expression.ts';
 import type { Clock } from '../plan/relation.ts';
 import { valueKey } from '../state/key-format.ts';
 import { encodeRow } from '../state/row-format.ts';
+import { Table } from '../state/tables.ts';
 import { Dice } from '../testing/dice.ts';
 import {
   changing,
@@ -98,10 +99,15 @@ test('no row is read while the other side stays the same, as current_date does',
   const hundreds = call('//', integer, watermark, constant(100, integer));
   const operator = at(100, new DrivenOperator({ ...withoutFloor, moving: hundreds })).add([1]);
   operator.settle();
+  const { mock } = t.mock.method(Table.prototype, 'first');
   assert.equal(
     readCountOf(t, () => at(199, operator).settle()),
     0,
   );
+  for (const {
+    arguments: [start, end],
+  } of mock.calls)
+    assert.ok(start >= end, 'the range is empty');
 });
 
 test('a row that is equal to the other side meets only the comparisons that allow it', () => {
@@ -179,6 +185,23 @@ test('while the other side fails, all results are null, and that is reported onc
   assert.match(operator.rejections.join(), /TINYINT/);
 });
 
+test('a forgotten row is taken back as it was emitted, even if the other side has no value any more', () => {
+  const floor = call('-', integer, watermark, constant(40, integer));
+  for (const name of ['cast', 'try_cast']) {
+    const tiny = call(name, { kind: 'tinyint' }, watermark);
+    const operator = at(100, new DrivenOperator({ ...recent, moving: tiny, floor }));
+    operator.add([50], [60], [120]).settle();
+    at(130, operator).settle();
+    at(200, operator).settle();
+    operator.assertRows([
+      [50, false],
+      [60, null],
+      [120, null],
+    ]);
+    operator.restart().takeBack([50], [60], [120]).assertRows([]);
+  }
+});
+
 test('a fault of the program is not taken for a failure of the other side', () => {
   const operator = new DrivenOperator({
     ...withoutFloor,
@@ -189,10 +212,12 @@ test('a fault of the program is not taken for a failure of the other side', () =
 });
 
 test('a clock that goes back holds the time, also after a restart', () => {
-  const operator = at(100, new DrivenOperator(recent)).add([95]);
-  at(200, operator).settle();
-  assert.deepEqual(at(100, operator.restart()).add([96]).settle(), [[[96, false], 1]]);
-  assert.deepEqual(at(101, operator).takeBack([95]).settle(), [[[95, false], -1]]);
+  for (const plan of [recent, withoutFloor]) {
+    const operator = at(100, new DrivenOperator(plan)).add([95]);
+    at(200, operator).settle();
+    assert.deepEqual(at(100, operator.restart()).add([96]).settle(), [[[96, false], 1]]);
+    assert.deepEqual(at(101, operator).takeBack([95]).settle(), [[[95, false], -1]]);
+  }
 });
 
 test('a time that is more than a minute ahead of the clock is a problem', () => {

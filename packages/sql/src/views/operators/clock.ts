@@ -127,7 +127,9 @@ export class ClockOperator implements Operator {
     return a < b ? [a, b + AFTER] : [b, a + AFTER];
   }
 
-  #resultOf(place: string, { 1: moving }: Reading): boolean | null {
+  #resultOf(place: string, { 1: moving, 2: floor }: Reading): boolean | null {
+    // Such a row may be forgotten, so it keeps its result even if `moving` has no value any more.
+    if (place < floor) return tests[this.#plan.comparison](place, floor);
     return place === NO_TIME || moving === NO_TIME
       ? null
       : tests[this.#plan.comparison](place, moving);
@@ -138,13 +140,11 @@ export class ClockOperator implements Operator {
     const now = [timeMs * 1000];
     const floorBefore = before?.[2] ?? '';
     try {
-      const floor = this.#floor?.(now) ?? null;
+      const moving = this.#moving(now);
+      // A null result is not final, so the floor must not pass its row.
+      const floor = moving === null ? null : (this.#floor?.(now) ?? null);
       const floorKey = floor === null ? '' : valueKey(floor, type);
-      return [
-        timeMs,
-        valueKey(this.#moving(now), type),
-        floorKey > floorBefore ? floorKey : floorBefore,
-      ];
+      return [timeMs, valueKey(moving, type), floorKey > floorBefore ? floorKey : floorBefore];
     } catch (error) {
       if (!(error instanceof EvaluationError)) throw error;
       if (before?.[1] !== NO_TIME) this.#context.reject(error.message);
