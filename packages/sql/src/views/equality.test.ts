@@ -44,6 +44,32 @@ test(`${caseCount} random views equal their queries`, async (t) => {
     for (const [kind, count] of Object.entries(counts)) assert.ok(count > caseCount / 25, kind);
 });
 
+test('a subquery may compare now() with columns of the outer row', async (t) => {
+  const cluster = await testCluster();
+  t.after(() => cluster.stop());
+  using oracle = await Oracle.open(cluster.client);
+  const isDue = (seconds: string) =>
+    `now() > TIMESTAMPTZ '2100-01-01T00:00:00Z' + to_seconds(${seconds})`;
+  const conditions = [
+    `EXISTS (FROM b WHERE b.k = a.k AND ${isDue('a.d + b.d')})`,
+    `NOT EXISTS (FROM b WHERE b.k = a.k AND ${isDue('a.d')})`,
+    `NOT EXISTS (FROM (SELECT (${isDue('d')})::INTEGER AS due FROM b) WHERE due = a.k)`,
+    `s IN (SELECT s FROM b WHERE ${isDue('a.d - b.d')})`,
+  ];
+  for (const [seed, condition] of conditions.entries()) {
+    const dice = new Dice(seed);
+    const text = `SELECT k, v FROM a WHERE ${condition}`;
+    const options = { kind: 'table', emitsOnClose: false, key: [], timeZone: 'UTC' } as const;
+    const kinds = await check(
+      oracle,
+      { text, reference: text, options },
+      randomRecords(dice, 60),
+      dice,
+    );
+    assert.ok(kinds.includes('withRows'), text);
+  }
+});
+
 async function check(oracle: Oracle, query: TestQuery, records: readonly TestRecord[], dice: Dice) {
   const plan = await planOf(oracle, query);
   const { timeZone, output } = plan;

@@ -178,7 +178,7 @@ function isRowOfClock(relation: Relation): relation is Project {
   );
 }
 
-function readsClock(expression: Expression): boolean {
+export function readsClock(expression: Expression): boolean {
   return (
     expression.op === 'call' && (expression.name === 'now' || expression.arguments.some(readsClock))
   );

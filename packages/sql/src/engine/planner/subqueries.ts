@@ -18,6 +18,7 @@ import {
   type Values,
 } from '../../views/plan/relation.ts';
 import type { Builder } from './builder.ts';
+import { readsClock } from './clocks.ts';
 import { withJoinKeys } from './joins.ts';
 import { refuse } from './refusal.ts';
 import { columnsOf, comparisonOf, conjunctsOf, inlined, isEqual, shifted } from './terms.ts';
@@ -167,10 +168,12 @@ function directTest(
     table === placeholder ? references : ofRight.splice(0, typesOf(table).length),
   );
   const joined = [...columnsOf(left), ...flat.columns.map((each) => inlined(each, sources))];
-  return builder.join('mark', left, right, [
+  const test = builder.join('mark', left, right, [
     ...flat.conditions.map((each) => inlined(each, sources)),
     ...conditions.map((each) => inlined(each, joined)),
   ]);
+  // Only an inner join can keep a condition with `now()` current, and the general form has one.
+  return test.conditions.some(readsClock) ? undefined : test;
 }
 
 function flattened(relation: Relation): Flat {

@@ -78,7 +78,7 @@ function refusalOf({ name, type, arguments: inputs }: Call): SqlError {
   if (name === 'now')
     return refusal(
       'This use of now()',
-      'Its result changes, so the rows would not stay equal to the query. Compare with it, and keep the columns on the other side, as in WHERE time > now() - INTERVAL 5 MINUTE. The condition of an outer join or a subquery cannot have it beside columns of the outer row.',
+      'Its result changes, so the rows would not stay equal to the query. Compare with it, and keep the columns on the other side, as in WHERE time > now() - INTERVAL 5 MINUTE. In the condition of an outer join, it cannot stand beside columns of the outer row.',
     );
   if (changing.test(name))
     return refusal(
