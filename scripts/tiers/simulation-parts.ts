@@ -5,7 +5,7 @@ const PROOF_SEED_COUNT = 1000;
 /** Each takes about ten times as long as others. */
 const VIEWS_SEED_COUNT = 100;
 
-/** These take up to an hour and a half. In pieces, they use all cores, and an interruption loses little. */
+/** These take longer than the others. In pieces, they use all cores, and an interruption loses little. */
 const SLOW_WORKLOADS = new Set(['connect', 'registry', 'streams', 'backup', 'links', 'sites']);
 const PIECE_COUNT = 5;
 
