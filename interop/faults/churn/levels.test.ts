@@ -18,6 +18,12 @@ test('a heap may grow in the first hour and have peaks, but not go on growing', 
   assert.ok(!isLevel((minute) => 30_000 * minute));
 });
 
+test('a heap may take one step, but a step does not hide steady growth', () => {
+  const step = (minute: number) => (minute > 85 ? 2e6 : 0);
+  assert.ok(isLevel(step));
+  assert.ok(!isLevel((minute) => step(minute) + 30_000 * minute));
+});
+
 test('a topic may grow between its cleanings, but not go on growing', () => {
   assert.ok(isLevel((minute) => 5e6 * (minute % 30), 'topicBytes'));
   assert.ok(!isLevel((minute) => 5e6 * minute, 'topicBytes'));
