@@ -8,7 +8,7 @@ import { hasHint, withHint } from '../postgres/hint.ts';
 import { testCluster } from '../testing/test-cluster.ts';
 import { cellWriter } from './expressions/cells.ts';
 import { planLines, planWarnings } from './plan/explain.ts';
-import { type Plan, parseStored, storedText } from './plan/plan.ts';
+import { type Plan, type PlanOptions, parseStored, storedText } from './plan/plan.ts';
 import { waitsForTime } from './plan/properties.ts';
 import { at, relationsIn } from './plan/relation.ts';
 import { Dice } from './testing/dice.ts';
@@ -56,10 +56,17 @@ test('a subquery may compare now() with columns of the outer row', async (t) => 
     `NOT EXISTS (FROM (SELECT (${isDue('d')})::INTEGER AS due FROM b) WHERE due = a.k)`,
     `s IN (SELECT s FROM b WHERE ${isDue('a.d - b.d')})`,
   ];
+  const options: PlanOptions = {
+    kind: 'table',
+    emitsOnClose: false,
+    key: [],
+    timeZone: 'UTC',
+    graceMs: undefined,
+    partitionCount: undefined,
+  };
   for (const [seed, condition] of conditions.entries()) {
     const dice = new Dice(seed);
     const text = `SELECT k, v FROM a WHERE ${condition}`;
-    const options = { kind: 'table', emitsOnClose: false, key: [], timeZone: 'UTC' } as const;
     const kinds = await check(
       oracle,
       { text, reference: text, options },
