@@ -18,7 +18,7 @@ test('a table without properties has the usual folders, and records nothing', ()
   assert.deepEqual(foldersOf('/t', {}), { current: usual, used, updates: {} });
 });
 
-test("the properties name the folders, and today's name of the data path goes before older ones", () => {
+test('the properties name the folders, and write.data.path takes precedence over its older names', () => {
   const oldest = { 'write.folder-storage.path': '/c' };
   const older = { ...oldest, 'write.object-storage.path': '/b' };
   for (const [properties, expected] of [

@@ -43,7 +43,7 @@ test("each of Iceberg's modes is understood, whatever its case and the spaces ar
     assert.deepEqual(metricsWith({ default: mode }), Array(4).fill(expected), mode);
 });
 
-test('the mode of a column goes before that of its struct, and that before the default', () => {
+test('a column mode overrides the mode of its struct, which overrides the default', () => {
   assert.deepEqual(
     metricsWith({
       default: 'counts',
