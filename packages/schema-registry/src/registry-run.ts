@@ -69,7 +69,7 @@ export class RegistryRun {
       const { signal } = registry.#stopping;
       registry.#clusterId = (await registry.#client.admin().describeCluster({ signal })).clusterId;
       await registry.#store.start();
-      registry.#catalog = { ...registry.#catalog, term: registry.#store.topic.term };
+      registry.#catalog = { ...registry.#catalog, term: await registry.#store.term() };
       return registry;
     } catch (error) {
       await registry.stop();

@@ -1,6 +1,6 @@
 /** What the rules work on. They only read it, and return the entries that are to be appended. */
 import type { CompatibilityLevel } from '@odradek/schemas';
-import type { Entry } from '../store/entries.ts';
+import type { Entry, Term } from '../store/entries.ts';
 import type { RegistryState } from '../store/state.ts';
 import type { SchemaParser } from './schema-parser.ts';
 
@@ -9,8 +9,8 @@ export interface Catalog {
   readonly parser: SchemaParser;
   /** For subjects whose configs name none. */
   readonly defaultLevel: CompatibilityLevel;
-  /** How often a standby site has taken over; 0 by default. */
-  readonly term?: number;
+  /** The present term; by default, no standby site has ever taken over. */
+  readonly term?: Term;
 }
 
 export interface Decision<Result> {

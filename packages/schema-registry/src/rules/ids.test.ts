@@ -3,7 +3,13 @@ import { test } from 'node:test';
 import { HttpError } from '@odradek/rest';
 import fc from 'fast-check';
 import { contextOf } from '../model/subjects.ts';
-import { decodeEntry, type Entry, encodeEntry, type StoredRecord } from '../store/entries.ts';
+import {
+  decodeEntry,
+  type Entry,
+  encodeEntry,
+  type StoredRecord,
+  type Term,
+} from '../store/entries.ts';
 import { RegistryState } from '../store/state.ts';
 import { record } from '../testing/api.ts';
 import type { Catalog } from './catalog.ts';
@@ -17,8 +23,15 @@ class Registry {
   #log: StoredRecord[] = [];
   /** The standby has at least these records. */
   #safeCount = 0;
-  #catalog = catalogOf([], 0);
+  #term = { number: 0, topicId: 'first' };
+  #catalog = catalogOf([], this.#term);
   #schemaCount = 0;
+
+  get storedIds(): string[] {
+    const { state } = this.#catalog;
+    const versions = state.subjects.flatMap((subject) => state.versionsOf(subject));
+    return versions.map(({ subject, id }) => `${contextOf(subject)} ${id}`);
+  }
 
   async register(subject: string, id?: number): Promise<number> {
     const schema = { schemaType: 'AVRO', ...record(`R${this.#schemaCount++}`) } as const;
@@ -50,12 +63,14 @@ class Registry {
 
   failOver(lostCount: number): void {
     this.#log.length = Math.max(this.#safeCount, this.#log.length - lostCount);
-    this.#catalog = catalogOf(this.#log, (this.#catalog.term ?? 0) + 1);
+    this.#term = { ...this.#term, number: this.#term.number + 1 };
+    this.#catalog = catalogOf(this.#log, this.#term);
   }
 
   restoreIntoNewCluster(): void {
     this.#safeCount = this.#log.length;
-    this.#catalog = catalogOf(this.#log, 0);
+    this.#term = { number: 0, topicId: `copy of ${this.#term.topicId}` };
+    this.#catalog = catalogOf(this.#log, this.#term);
   }
 
   #append(entries: readonly Entry[]): void {
@@ -66,30 +81,43 @@ class Registry {
   }
 }
 
-function catalogOf(log: readonly StoredRecord[], term: number): Catalog {
+function catalogOf(log: readonly StoredRecord[], term: Term): Catalog {
   const state = new RegistryState();
   for (const stored of log) state.apply(decodeEntry(stored)!);
   return { state, parser: new SchemaParser(state), defaultLevel: 'NONE', term };
 }
 
 const step = fc.record({
-  kind: fc.constantFrom('register', 'register', 'register', 'remove', 'compact', 'fail over'),
+  kind: fc.constantFrom(
+    'register',
+    'register',
+    'register',
+    'remove',
+    'compact',
+    'fail over',
+    'fail over',
+    'restore',
+  ),
   subject: fc.constantFrom('a', 'b', ':.c:a', ':.d:a'),
   lostCount: fc.nat(8),
 });
 const importedId = fc.constantFrom(1, 100_001, 2 ** 20 - 2, 2 ** 20, 2 ** 21 - 1, 5_000_000);
 
-test('no id is given out twice, whatever was imported and whatever the failovers lose', () =>
+test('no id is given out twice, whatever was imported or restored and whatever the failovers lose', () =>
   fc.assert(
     fc.asyncProperty(importedId, fc.array(step, { minLength: 20 }), async (imported, steps) => {
       const registry = new Registry();
       await registry.import('imported', imported);
-      const given = new Set([`${contextOf('imported')} ${imported}`]);
+      let given = new Set([`${contextOf('imported')} ${imported}`]);
       for (const { kind, subject, lostCount } of steps) {
         if (kind === 'remove') registry.remove(subject);
         else if (kind === 'compact') registry.compact();
         else if (kind === 'fail over') registry.failOver(lostCount);
-        else {
+        else if (kind === 'restore') {
+          // A backup cannot know of the ids that it lacks, so the new cluster answers only for those that it has.
+          registry.restoreIntoNewCluster();
+          given = new Set(registry.storedIds);
+        } else {
           const id = `${contextOf(subject)} ${await registry.register(subject)}`;
           assert.ok(!given.has(id), `${id} was given out before`);
           given.add(id);
@@ -116,8 +144,8 @@ test('a cluster that was restored from a pair skips ids at its own failovers', a
   registry.restoreIntoNewCluster();
   assert.equal(await registry.register('a'), last + 1);
   await registry.register('a');
-  registry.failOver(1);
-  assert.equal(await registry.register('a'), last + 2 + 2 ** 20);
+  registry.failOver(8);
+  assert.equal(await registry.register('a'), last + 1 + 2 ** 20);
 });
 
 test('a context whose ids have run out does not affect the others', async () => {

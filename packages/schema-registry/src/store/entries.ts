@@ -30,8 +30,16 @@ export type Entry =
       readonly type: 'highest ids';
       readonly ids: Readonly<Record<string, number>>;
       /** The last term for which ids were skipped. */
-      readonly term: number;
+      readonly term: Term;
     };
+
+/** Each cluster counts its own terms, so the number has a meaning only in the topic where it was written. */
+export interface Term {
+  /** How often a standby site has taken over. */
+  readonly number: number;
+  /** Is the same at both sites of a pair, and differs in a restored or copied topic. */
+  readonly topicId?: string | undefined;
+}
 
 export interface StoredRecord {
   readonly key: Buffer | string | null;
@@ -92,11 +100,13 @@ function keyAndValue(entry: Entry): [key: object, value: object | undefined] {
       const value = { tenant: TENANT, context: entry.context };
       return [{ keytype: 'CONTEXT', ...value, magic: 0 }, entry.exists ? value : undefined];
     }
-    case 'highest ids':
+    case 'highest ids': {
+      const { number: term, topicId } = entry.term;
       return [
         { keytype: 'NOOP', magic: 0 },
-        { highestIds: entry.ids, term: entry.term || undefined },
+        { highestIds: entry.ids, ...(term > 0 && { term, topicId }) },
       ];
+    }
   }
 }
 
@@ -107,6 +117,7 @@ const withMode = z.object({ mode: z.enum(modes) });
 const withIds = z.object({
   highestIds: z.record(z.string(), z.int32()),
   term: optional(z.int32()),
+  topicId: optional(z.string()),
 });
 const versionType = z.extend(schemaType, { id: z.int32(), deleted: optional(z.boolean()) });
 
@@ -146,8 +157,8 @@ export function decodeEntry(record: StoredRecord): Entry | undefined {
       return { type: 'context', ...withContext.parse(key), exists };
     case 'NOOP': {
       if (!exists) return undefined;
-      const { highestIds, term = 0 } = withIds.parse(value);
-      return { type: 'highest ids', ids: highestIds, term };
+      const { highestIds, term = 0, topicId } = withIds.parse(value);
+      return { type: 'highest ids', ids: highestIds, term: { number: term, topicId } };
     }
     default:
       return undefined;

@@ -5,7 +5,7 @@ import type { Clock, World } from '@odradek/world';
 import { withTimeout } from '@odradek/world/node';
 import type { SchemaVersion } from '../model/schema.ts';
 import { isLarge, withSchemaText } from '../work/large-text.ts';
-import { decodeEntry, type Entry, encodeEntry, type StoredRecord } from './entries.ts';
+import { decodeEntry, type Entry, encodeEntry, type StoredRecord, type Term } from './entries.ts';
 import { KeySpellings } from './key-spellings.ts';
 import { RegistryState } from './state.ts';
 
@@ -63,6 +63,15 @@ export class SchemaStore {
       this.state.apply(entry);
     });
     await this.topic.readToEnd(LOAD_MS_MAX);
+  }
+
+  /** The term in which the store was started. */
+  async term(): Promise<Term> {
+    const { term: number } = this.topic;
+    if (number === 0) return { number };
+    const admin = this.#client.admin();
+    const [topic] = await admin.describeTopics([this.#options.topic], { signal: this.#stopped });
+    return { number, topicId: topic?.id };
   }
 
   /** Resolves when the state has all that was written before the call. */

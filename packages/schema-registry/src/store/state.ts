@@ -2,7 +2,7 @@
 import type { Config, Mode } from '../model/config.ts';
 import { isSameSchema, type SchemaVersion, type SubjectVersion } from '../model/schema.ts';
 import { contextOf, DEFAULT_CONTEXT, isInScope, relativeTo } from '../model/subjects.ts';
-import type { Entry } from './entries.ts';
+import type { Entry, Term } from './entries.ts';
 
 export class RegistryState {
   /** By scope: a subject, or a context. */
@@ -12,7 +12,7 @@ export class RegistryState {
   /** By context; includes the ids of versions that were removed. */
   readonly highestIds = new Map<string, number>();
   /** The last term for which ids were skipped (`rules/ids.ts`). */
-  termOfIds = 0;
+  termOfIds: Term = { number: 0 };
   /** Grows when a version is removed or replaced, which makes cached answers invalid. */
   removalCount = 0;
 
