@@ -75,6 +75,8 @@ export class Member {
   #committing: Promise<void> | undefined;
   /** What went wrong in a listener of the consumer. It is thrown after the poll. */
   #failure: unknown;
+  /** Of the active site, when the work since the last recovery began. */
+  #term: number | undefined;
   #lastRecovery: { readonly reason: string; readonly atMs: number } | undefined;
   group: StreamsGroupView | undefined;
   recoveryCount = 0;
@@ -164,6 +166,7 @@ export class Member {
 
   async #step(): Promise<void> {
     const { tasks, processing } = this;
+    this.#term ??= this.parts.admin.terms.latest;
     const shutdownReason = this.group?.shutdownReason;
     if (shutdownReason !== undefined) throw new Error(shutdownReason);
     if (!this.#hasTakenOver && this.parts.consumer.assignment.length > 0) {
@@ -348,13 +351,15 @@ export class Member {
   }
 
   async #recover(error: unknown): Promise<void> {
-    const { world, signal, deadline } = this.parts;
+    const { world, admin, signal, deadline } = this.parts;
     // After the deadline, everything fails because the client is closed.
     if (deadline.aborted || (signal.aborted && error === signal.reason)) return;
-    const { hasOutdatedStores } = this.tasks;
+    // The stores alone do not tell: the new site may lack their topics.
+    const isOutdated =
+      this.tasks.hasOutdatedStores || (admin.terms.latest ?? 0) > (this.#term ?? Infinity);
     // Whatever the new site has said to the requests that were meant for the old one.
     const cause =
-      hasOutdatedStores && error instanceof ClientError ? error : recoverableCause(error);
+      isOutdated && error instanceof ClientError ? error : recoverableCause(error);
     if (cause === undefined) throw error;
     this.#warnOfRecovery(cause.message);
     this.recoveryCount++;
@@ -364,7 +369,8 @@ export class Member {
       this.tasks.discardAll();
       world.disk.removeDirectory(cause.directory);
     } else this.tasks.discardActive();
-    if (this.tasks.global.hasFailed || hasOutdatedStores) this.tasks.discardAll();
+    if (this.tasks.global.hasFailed || isOutdated) this.tasks.discardAll();
+    this.#term = undefined;
     this.#failure = undefined;
     this.#mustReconcile = true;
     // This sends a heartbeat. A member that the group has forgotten would repeat its work until the next one.
