@@ -12,6 +12,7 @@ import { metadataChanges } from './workloads/metadata-changes.ts';
 import { plainProduce } from './workloads/plain-produce.ts';
 import { produceConsumeOrder } from './workloads/produce-consume-order.ts';
 import { shareQueue } from './workloads/share-queue.ts';
+import { sitePairs } from './workloads/sites/site-pairs.ts';
 import { streamsGroups } from './workloads/streams-groups.ts';
 import { topicLives } from './workloads/topic-lives.ts';
 import { transactions, transactionsSynced } from './workloads/transactions.ts';
@@ -293,6 +294,21 @@ export const foundCases: readonly FoundCase[] = [
     seed: 2007,
     workload: sqlViews,
     controllerCount: 3,
+  },
+  {
+    about: 'a Streams application stopped after a failover that had lost its internal topics',
+    seed: 2004,
+    workload: sitePairs,
+    nodeCount: 3,
+    controllerCount: 1,
+    faultMs: 10_000,
+  },
+  {
+    about: 'a failover did not wait for the lease, because a slow broker still described a standby',
+    seed: 2036,
+    workload: sitePairs,
+    nodeCount: 3,
+    faultMs: 10_000,
   },
   ...foundOperations,
 ];

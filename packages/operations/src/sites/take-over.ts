@@ -69,7 +69,7 @@ export async function failOverSite(context: SiteContext, shown?: Drill): Promise
   await admin.site.alter('fail-over', next, { signal });
   await finishTakeover(context, next);
   // The point may have advanced since the plan.
-  const site = await describeSite(context);
+  const site = await describeInTerm(context, next);
   const ends = new Map(site.topics.map(({ name, endOffsets }) => [name, endOffsets]));
   const losses = plan.losses.flatMap((loss) => {
     const fromOffset = ends.get(loss.topic)?.[loss.partition] ?? 0;
@@ -124,7 +124,7 @@ export async function switchOverSite(context: SiteContext): Promise<Rejoined> {
   }
   await finishTakeover(context, next);
   // After a failover, the other site keeps its last records until its operator has seen them.
-  if ((await describeSite(context)).takeover?.isPlanned === true)
+  if ((await describeInTerm(context, next)).takeover?.isPlanned === true)
     await rejoinSite(reversed(context));
   return rejoined;
 }
@@ -199,7 +199,7 @@ async function finishTakeover(
   const { admin, signal } = context;
   while (!(await admin.site.alter('open-topics', pair, { signal }))) signal.throwIfAborted();
   await untilMetadataIsCurrent(context);
-  const site = await describeSite(context);
+  const site = await describeInTerm(context, pair);
   if (site.role === 'taking-over') {
     const isPlanned = site.takeover?.isPlanned === true;
     await patiently(context, deadlineIn(context, STEP_MS_MAX, REPEAT), async () => {
@@ -210,6 +210,18 @@ async function finishTakeover(
   }
   await admin.site.alter('activate', pair, { signal });
   await untilMetadataIsCurrent(context);
+}
+
+/** A broker that is behind still describes the site as it was before the takeover. */
+function describeInTerm(
+  context: SiteContext,
+  { term }: Pick<SiteDescription, 'term'>,
+): Promise<SiteDescription> {
+  return patiently(context, deadlineIn(context, STEP_MS_MAX, REPEAT), async () => {
+    const site = await describeSite(context);
+    if (site.term < term) throw notReady('the brokers learn of the takeover');
+    return site;
+  });
 }
 
 /** After a failover the coordinators end all sessions. After a switchover, consumers go on, but the other site's services do not. */
