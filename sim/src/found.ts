@@ -5,6 +5,7 @@
 
 import type { FoundCase } from './explore.ts';
 import { foundOperations } from './found-operations.ts';
+import { sizedDisks } from './sized-disks/trial.ts';
 import { groupChurn } from './workloads/group-churn.ts';
 import { idempotence } from './workloads/idempotence.ts';
 import { clusterLinks } from './workloads/links/cluster-links.ts';
@@ -309,6 +310,11 @@ export const foundCases: readonly FoundCase[] = [
     workload: sitePairs,
     nodeCount: 3,
     faultMs: 10_000,
+  },
+  {
+    about: 'a follower that was killed with a full disk kept records that its leader had deleted',
+    seed: 2127,
+    workload: sizedDisks,
   },
   ...foundOperations,
 ];

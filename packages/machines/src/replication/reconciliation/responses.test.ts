@@ -94,7 +94,7 @@ suite('a follower with a full disk', () => {
   test('deletes what its leader has deleted, up to its own high watermark', () => {
     for (const [leaderStart, offset] of [
       [3, 3],
-      [10, 4],
+      [9, 4],
     ] as const) {
       assert.deepEqual(askingForStart().end({ type: 'offset', offset: leaderStart }), [
         'deletes with the leader while it waits for room',
@@ -102,6 +102,16 @@ suite('a follower with a full disk', () => {
         PAUSE,
       ]);
     }
+  });
+
+  test('deletes all its records once its leader has, also those above its high watermark', () => {
+    assert.deepEqual(askingForStart().end({ type: 'offset', offset: 10 }), [
+      'deletes with the leader while it waits for room',
+      { type: 'restart', offset: 10, leaderStart: 10 },
+    ]);
+    const confirmed = askingForStart();
+    confirmed.set({ highWatermark: 10, logStartOffset: 10 });
+    assert.deepEqual(confirmed.end({ type: 'offset', offset: 10 }), [PAUSE]);
   });
 
   test('deletes nothing if its leader has not, or does not respond', () => {

@@ -316,6 +316,11 @@ function checkRoom<R>(next: Transition<R>): void {
 function deleteWithLeader<R>(next: Transition<R>, leaderStart: number = -1): void {
   const { endOffset, highWatermark, logStartOffset } = next.view;
   if (leaderStart > endOffset) return realign(next);
+  // Only a fetch would raise a high watermark that a crash has set back, and that needs room.
+  if (leaderStart === endOffset && highWatermark < endOffset) {
+    next.note('deletes with the leader while it waits for room');
+    return discard(next, { type: 'restart', offset: leaderStart, leaderStart });
+  }
   const offset = Math.min(leaderStart, highWatermark);
   if (offset > logStartOffset) {
     next.note('deletes with the leader while it waits for room');
