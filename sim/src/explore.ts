@@ -6,6 +6,7 @@
 import type { Mark } from '@odradek/world/marks';
 import { Violation } from './checkers/violation.ts';
 import type { Probes } from './cluster/probes.ts';
+import { watchCompositeSignals } from './engine/composite-signals.ts';
 import { Trace } from './engine/trace.ts';
 import { type Plan, printedFault } from './faults/faults.ts';
 import { OperationsTrial, type OperationsWorkload } from './operations/trial.ts';
@@ -45,6 +46,7 @@ export interface FoundCase extends TrialRun {
 
 /** Runs a seed once. Errors are part of the result. */
 export async function runTrial({ write, ...run }: TrialRun): Promise<Outcome> {
+  using _signals = watchCompositeSignals();
   const trace = new Trace(write === undefined ? {} : { write });
   const { seed, workload } = run;
   const trial = trialOf(run, trace);
