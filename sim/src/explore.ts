@@ -4,9 +4,9 @@
  */
 
 import type { Mark } from '@odradek/world/marks';
+import { watchCompositeSignals } from '../heap/composite-signals.ts';
 import { Violation } from './checkers/violation.ts';
 import type { Probes } from './cluster/probes.ts';
-import { watchCompositeSignals } from './engine/composite-signals.ts';
 import { Trace } from './engine/trace.ts';
 import { type Plan, printedFault } from './faults/faults.ts';
 import { OperationsTrial, type OperationsWorkload } from './operations/trial.ts';

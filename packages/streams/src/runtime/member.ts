@@ -154,9 +154,12 @@ export class Member {
   }
 
   async #work(): Promise<void> {
-    const { signal } = this.parts;
+    const { admin, signal } = this.parts;
     await this.#output.open({ signal });
-    while (!signal.aborted) await this.#step();
+    while (!signal.aborted) {
+      this.#term ??= admin.terms.latest;
+      await this.#step();
+    }
     this.#isClosing = true;
     await this.#committing;
     if (this.#failure !== undefined) throw this.#failure;
@@ -166,7 +169,6 @@ export class Member {
 
   async #step(): Promise<void> {
     const { tasks, processing } = this;
-    this.#term ??= this.parts.admin.terms.latest;
     const shutdownReason = this.group?.shutdownReason;
     if (shutdownReason !== undefined) throw new Error(shutdownReason);
     if (!this.#hasTakenOver && this.parts.consumer.assignment.length > 0) {
@@ -358,8 +360,7 @@ export class Member {
     const isOutdated =
       this.tasks.hasOutdatedStores || (admin.terms.latest ?? 0) > (this.#term ?? Infinity);
     // Whatever the new site has said to the requests that were meant for the old one.
-    const cause =
-      isOutdated && error instanceof ClientError ? error : recoverableCause(error);
+    const cause = isOutdated && error instanceof ClientError ? error : recoverableCause(error);
     if (cause === undefined) throw error;
     this.#warnOfRecovery(cause.message);
     this.recoveryCount++;
