@@ -24,9 +24,12 @@ const MINUTES_MIN = 4;
 const LIVES_A_MINUTE_USUAL = 10;
 /** How many times less often the lives of `service-lives.ts` run. */
 const SERVICE_DIVISOR = 5;
-/** For a sample, each of about twenty processes collects all its garbage. */
-const SAMPLE_MS = 30_000;
-const SAMPLES_PER_REPORT = 10;
+/**
+ * For a sample, each of about twenty processes collects all its garbage. Segments roll every 30 seconds, so
+ * samples at that interval would all see the same point between two cleanings.
+ */
+const SAMPLE_MS = 23_000;
+const SAMPLES_PER_REPORT = 13;
 const BURST = 50;
 const BURST_EVERY_MS = 250;
 const LASTING_PROCESSES = [
