@@ -12,6 +12,7 @@ const doubles = [0, -0, Number.NaN, Infinity, -Infinity, 5e-324, Number.MAX_VALU
 export class Dice {
   /** While it is set, nothing is null or empty, so that a single record shows all types. */
   isFull = false;
+  words: readonly string[] = texts;
   readonly #random: () => number;
 
   constructor(seed: number) {
@@ -54,7 +55,7 @@ export class Dice {
   }
 
   word(): string {
-    return this.pick(texts);
+    return this.pick(this.words);
   }
 
   text(): string {

@@ -44,6 +44,8 @@ export async function checkTrino(score: Score, cluster: Cluster, seed = 0): Prom
   for (const [index, mode] of ['merge-on-read', 'copy-on-write'].entries()) {
     const plot = { format: 'avro', mode: 'latest' } as const;
     await using history = new History(cluster, mode.replaceAll('-', '_'), plot, seed + index);
+    // Trino 434 cannot write a file whose upper bound it must raise from U+D7FF (apache/iceberg#11161).
+    history.dice.words = history.dice.words.filter((word) => !word.includes('\ud7ff'));
     const table = new SharedTable(parts, history, mode);
     const check = (name: string, step: () => Promise<void>) =>
       score.check(`Trino, ${mode}: the rows are right after ${name}`, async () => {
