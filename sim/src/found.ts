@@ -316,5 +316,13 @@ export const foundCases: readonly FoundCase[] = [
     seed: 2127,
     workload: sizedDisks,
   },
+  {
+    about:
+      'a Streams application stopped when it wrote to a repartition topic that a failover had lost',
+    seed: 2417,
+    workload: sitePairs,
+    nodeCount: 3,
+    faultMs: 10_000,
+  },
   ...foundOperations,
 ];

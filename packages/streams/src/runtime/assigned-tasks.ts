@@ -27,6 +27,8 @@ export class AssignedTasks {
   readonly #lookup: OffsetLookup;
   readonly #reader: ChangelogReader;
   readonly #partitioners: PartitionerCheck;
+  /** Of the active site, when all tasks were last discarded or first checked. */
+  #term: number | undefined;
   global: GlobalStores;
   createdCount = 0;
 
@@ -55,11 +57,23 @@ export class AssignedTasks {
     return !this.global.isRestored || this.all.some(({ role }) => role === 'restoring');
   }
 
-  /** Whether another site has taken over since a store was opened, so that it may have lost records. */
-  get hasOutdatedStores(): boolean {
+  /** Whether another site has taken over since the tasks were last discarded. */
+  get isAfterTakeover(): boolean {
+    return this.#newTerm > 0 || this.#hasOutdatedStores;
+  }
+
+  /** The term of a site that has taken over meanwhile, or 0. */
+  get #newTerm(): number {
+    const { latest = 0 } = this.#parts.admin.terms;
+    return latest > (this.#term ?? Infinity) ? latest : 0;
+  }
+
+  /** A store of an earlier term may have lost records. Its changelog alone does not tell: the new site may lack that topic. */
+  get #hasOutdatedStores(): boolean {
     const { terms } = this.#parts.admin;
+    const newTerm = this.#newTerm;
     const isOutdated = ({ topic, partition, term }: Changelog): boolean =>
-      terms.known(topic, partition) > term;
+      Math.max(newTerm, terms.known(topic, partition)) > term;
     return [this.global, ...this.#tasks.values()].some(({ storage }) =>
       storage.changelogs.some(isOutdated),
     );
@@ -125,7 +139,8 @@ export class AssignedTasks {
   }
 
   demandCurrentStores(): void {
-    if (this.hasOutdatedStores)
+    this.#term ??= this.#parts.admin.terms.latest;
+    if (this.#hasOutdatedStores)
       throw new ClientError('another site has taken over', { isRetriable: true });
   }
 
@@ -176,6 +191,7 @@ export class AssignedTasks {
     this.#close(this.all);
     this.global.close();
     this.global = new GlobalStores(this.#parts);
+    this.#term = this.#parts.admin.terms.latest;
   }
 
   #close(tasks: readonly AssignedTask[]): void {

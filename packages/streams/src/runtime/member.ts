@@ -75,8 +75,6 @@ export class Member {
   #committing: Promise<void> | undefined;
   /** What went wrong in a listener of the consumer. It is thrown after the poll. */
   #failure: unknown;
-  /** Of the active site, when the work since the last recovery began. */
-  #term: number | undefined;
   #lastRecovery: { readonly reason: string; readonly atMs: number } | undefined;
   group: StreamsGroupView | undefined;
   recoveryCount = 0;
@@ -154,12 +152,9 @@ export class Member {
   }
 
   async #work(): Promise<void> {
-    const { admin, signal } = this.parts;
+    const { signal } = this.parts;
     await this.#output.open({ signal });
-    while (!signal.aborted) {
-      this.#term ??= admin.terms.latest;
-      await this.#step();
-    }
+    while (!signal.aborted) await this.#step();
     this.#isClosing = true;
     await this.#committing;
     if (this.#failure !== undefined) throw this.#failure;
@@ -353,14 +348,11 @@ export class Member {
   }
 
   async #recover(error: unknown): Promise<void> {
-    const { world, admin, signal, deadline } = this.parts;
+    const { world, signal, deadline } = this.parts;
     // After the deadline, everything fails because the client is closed.
     if (deadline.aborted || (signal.aborted && error === signal.reason)) return;
-    // The stores alone do not tell: the new site may lack their topics.
-    const isOutdated =
-      this.tasks.hasOutdatedStores || (admin.terms.latest ?? 0) > (this.#term ?? Infinity);
-    // Whatever the new site has said to the requests that were meant for the old one.
-    const cause = isOutdated && error instanceof ClientError ? error : recoverableCause(error);
+    const { isAfterTakeover } = this.tasks;
+    const cause = recoverableCause(error, { isAfterTakeover });
     if (cause === undefined) throw error;
     this.#warnOfRecovery(cause.message);
     this.recoveryCount++;
@@ -370,8 +362,7 @@ export class Member {
       this.tasks.discardAll();
       world.disk.removeDirectory(cause.directory);
     } else this.tasks.discardActive();
-    if (this.tasks.global.hasFailed || isOutdated) this.tasks.discardAll();
-    this.#term = undefined;
+    if (this.tasks.global.hasFailed || isAfterTakeover) this.tasks.discardAll();
     this.#failure = undefined;
     this.#mustReconcile = true;
     // This sends a heartbeat. A member that the group has forgotten would repeat its work until the next one.

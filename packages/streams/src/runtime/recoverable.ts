@@ -19,15 +19,22 @@ const fencing: ReadonlySet<ErrorName> = new Set([
   'TRANSACTION_ABORTABLE',
 ]);
 
-/** The cause of an error, if the instance can recover from it. */
-export function recoverableCause(error: unknown): Error | undefined {
+/**
+ * The cause of an error, if the instance can recover from it. After a takeover by another site, that is so for
+ * any error of the client, since its requests were meant for the old site.
+ */
+export function recoverableCause(
+  error: unknown,
+  when: { readonly isAfterTakeover: boolean },
+): Error | undefined {
   // What the application's own functions throw is final, even if it comes from a client.
   if (error instanceof ProcessingError && !(error.cause instanceof InfrastructureError))
     return undefined;
   if (error instanceof DamagedStoreError) return error;
   if (error instanceof ProcessingError || error instanceof InfrastructureError)
-    return recoverableCause(error.cause);
-  return error instanceof ClientError && isTemporary(error) ? error : undefined;
+    return recoverableCause(error.cause, when);
+  if (!(error instanceof ClientError)) return undefined;
+  return when.isAfterTakeover || isTemporary(error) ? error : undefined;
 }
 
 function isTemporary(error: ClientError): boolean {
