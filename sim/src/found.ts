@@ -324,5 +324,13 @@ export const foundCases: readonly FoundCase[] = [
     nodeCount: 3,
     faultMs: 10_000,
   },
+  {
+    about:
+      'a failover emptied a compacted partition whose leader had been copied again as a follower',
+    seed: 2743,
+    workload: sitePairs,
+    nodeCount: 3,
+    faultMs: 10_000,
+  },
   ...foundOperations,
 ];

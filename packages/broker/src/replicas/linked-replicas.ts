@@ -5,6 +5,7 @@
 import type { Log } from '@odradek/log';
 import type { PartitionLink } from '@odradek/machines/cluster';
 import { ControlType, transactionMarkerBatch } from '@odradek/wire/records';
+import { SITE_LINK, termOfEpoch } from '@odradek/wire/sites';
 import type { World } from '@odradek/world';
 import { lastRecordEpoch } from './last-epoch.ts';
 import type { Replica } from './replica.ts';
@@ -25,6 +26,7 @@ export async function setDivergedAside(replica: Replica, { report }: World): Pro
   await replica.truncating;
   const { topic, partition, log, link, endOffset } = replica;
   if (link?.cut === undefined || replica.closed) return;
+  if (isBasisOfStandby(log, link)) log.compactor.basis.limit(link.cut.offset);
   // Compaction may have dropped older values for the records that go.
   const offset = log.compactor.basisOffset > link.cut.offset ? 0 : link.cut.offset;
   const onSetAside = (directory: string): void => {
@@ -34,6 +36,17 @@ export async function setDivergedAside(replica: Replica, { report }: World): Pro
   // Nobody could use the last offsets of groups, which refer to records that are gone.
   await replica.truncateTo(offset, replica.internal ? undefined : onSetAside);
   if (offset === 0) log.compactor.basis.clear();
+}
+
+/**
+ * Whether this cut is that of a takeover, and the gaps are from the site's time as a standby. A follower assumes
+ * that copied gaps rely on all committed records, but a standby compacts nothing beyond its recovery point.
+ * Nor could the log be copied again: its source is lost.
+ */
+function isBasisOfStandby({ compactor }: Log, { link, cut, sinceEpoch }: PartitionLink): boolean {
+  const { epoch } = compactor.basis.point;
+  const isTakeover = link === SITE_LINK && cut?.epoch === sinceEpoch;
+  return isTakeover && epoch >= 0 && termOfEpoch(epoch) === termOfEpoch(sinceEpoch) - 1;
 }
 
 /** Deletes the committed records that the source has deleted. Throws a `DiskError`. */

@@ -37,6 +37,11 @@ export class CompactionBasis {
     if (point.offset > this.point.offset) this.#set(point);
   }
 
+  /** The gaps are known to rely on no record from `offset` on. */
+  limit(offset: number): void {
+    if (offset < this.point.offset) this.#set({ ...this.point, offset });
+  }
+
   /** The partition goes on without some of the records below `offset`. */
   lose(offset: number): void {
     this.#set({ offset, epoch: -1 });
