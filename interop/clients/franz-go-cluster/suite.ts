@@ -3,10 +3,10 @@
  * nodes, while one node after the other is restarted. It takes about ten minutes, so it only runs
  * in the proofs. SASL is tested with a single node.
  *
- * On a busy machine, its ETL tests can fail with "unable to join group session". The client may send its
- * search for a coordinator to the stopped node, and the tests stop at the first error that it reports.
+ * The chains of classic groups run afterwards, without restarts. They stop at any failed attempt to join, which
+ * the client reports before it tries again, and a restart can cause one with any broker.
  */
-import { setTimeout as delay } from 'node:timers/promises';
+import { pause } from '@odradek/world/node';
 import { type NodeCluster, startCluster } from '../../harness/brokers/cluster.ts';
 import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
 import { type GoRun, kgoTests, runAndJudge } from '../franz-go/kgo-tests.ts';
@@ -14,13 +14,22 @@ import { type GoRun, kgoTests, runAndJudge } from '../franz-go/kgo-tests.ts';
 const records = { usual: 5000, all: 50_000 };
 /** The time between the restart of one node and the stop of the next. */
 const REST_MS = 3000;
+/**
+ * A coordinator that has moved begins all sessions anew. Without a pause that is longer than a session, a
+ * member whose request to leave was lost would stay in its group for ever.
+ */
+const PAUSE_MS = 50_000;
+const RESTARTS_BETWEEN_PAUSES = 24;
 const TIMEOUT_MS = 1_500_000;
 /** Tests that need a listener with SASL, or only wait. */
 const LEFT_OUT = 'SCRAM|SASL|TestIssue337|TestIssue434|TestIssue523';
+/** Go also counts `range/848` as a part of `range`. */
+const CLASSIC_CHAINS = '^Test(GroupETL|TxnEtl)$/^(range|cooperative-sticky)$';
 
 export const franzGoCluster: Suite = {
   name: 'franz-go-cluster',
-  proves: 'franz-go’s own tests pass with three nodes that are restarted repeatedly',
+  proves:
+    'franz-go’s own tests pass with three nodes, which are restarted repeatedly except during the chains of classic groups',
   inputs: ['packages/broker', 'interop/peers/franz-go'],
   ciParts: [],
   run: runFranzGoCluster,
@@ -46,13 +55,16 @@ async function runFranzGoCluster(score: Score, options: SuiteOptions): Promise<v
   const restarts = restartInTurn(cluster, ended.signal);
   // If a node does not restart, the suite fails after the tests.
   restarts.catch(() => undefined);
-  await runAndJudge(score, at, options.words.join('|') || '.');
+  const leftOut = `${LEFT_OUT}|${CLASSIC_CHAINS}`;
+  await runAndJudge(score, { ...at, leftOut }, options.words.join('|') || '.');
   ended.abort();
   const count = await restarts;
   score.say(`nodes were restarted ${count} times`);
   await score.check('each node was restarted', async () => {
     if (count < cluster.nodes.length) throw new Error(`${count} restarts`);
   });
+  if (options.words.length === 0)
+    await runAndJudge(score, { ...at, remark: ' (no restarts)' }, CLASSIC_CHAINS);
 }
 
 /** Returns the number of restarts until the signal. */
@@ -60,7 +72,8 @@ async function restartInTurn(cluster: NodeCluster, signal: AbortSignal): Promise
   let count = 0;
   while (!signal.aborted) {
     for (const node of cluster.nodes) {
-      await delay(REST_MS);
+      const isPause = count > 0 && count % RESTARTS_BETWEEN_PAUSES === 0;
+      await pause(isPause ? PAUSE_MS : REST_MS, signal);
       if (signal.aborted) break;
       await node.restart();
       await cluster.whenComplete();

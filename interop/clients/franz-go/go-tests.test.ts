@@ -16,7 +16,7 @@ const output = `=== RUN   TestOne
     two_test.go:9: wanted 4
 --- FAIL: TestTwo (1.50s)
     --- FAIL: TestTwo/range (1.50s)
-    --- PASS: TestTwo/sticky/static (0.00s)
+    --- PASS: TestTwo/range/static (0.00s)
 === RUN   TestThree
     three_test.go:1: no such listener
 --- SKIP: TestThree (0.00s)
@@ -32,7 +32,7 @@ suite('the output of Go tests', () => {
         ['TestOne', 'pass', 0.25],
         ['TestTwo', 'fail', 1.5],
         ['TestTwo/range', 'fail', 1.5],
-        ['TestTwo/sticky/static', 'pass', 0],
+        ['TestTwo/range/static', 'pass', 0],
         ['TestThree', 'skip', 0],
       ],
     );
@@ -46,8 +46,8 @@ suite('the output of Go tests', () => {
     assert.equal(said.get('TestTwo'), '');
   });
 
-  test('shows which tests have subtests', () => {
-    const withParts = readGoTests(output).filter(({ hasParts }) => hasParts);
+  test('shows which tests have failed subtests', () => {
+    const withParts = readGoTests(output).filter(({ hasFailedParts }) => hasFailedParts);
     assert.deepEqual(
       withParts.map(({ name }) => name),
       ['TestTwo'],

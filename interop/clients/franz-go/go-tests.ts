@@ -7,7 +7,8 @@ export interface GoTest {
   readonly seconds: number;
   /** The output of the test. */
   readonly said: string;
-  readonly hasParts: boolean;
+  /** Only a failed part explains a failure: `range/848` may be a part of `range`, or a test beside it. */
+  readonly hasFailedParts: boolean;
 }
 
 const outcomeLine = /^ *--- (PASS|FAIL|SKIP): (\S+) \((\d+\.\d+)s\)$/;
@@ -24,7 +25,7 @@ const SAID_CHARACTERS_MAX = 600;
  */
 export function readGoTests(output: string): readonly GoTest[] {
   const said = new Map<string, string>();
-  const found: Omit<GoTest, 'said' | 'hasParts'>[] = [];
+  const found: Omit<GoTest, 'said' | 'hasFailedParts'>[] = [];
   let speaker = '';
   for (const line of output.split('\n')) {
     const outcome = outcomeLine.exec(line);
@@ -43,6 +44,8 @@ export function readGoTests(output: string): readonly GoTest[] {
   return found.map((test) => ({
     ...test,
     said: (said.get(test.name) ?? '').trim(),
-    hasParts: found.some(({ name }) => name.startsWith(`${test.name}/`)),
+    hasFailedParts: found.some(
+      ({ name, outcome }) => outcome === 'fail' && name.startsWith(`${test.name}/`),
+    ),
   }));
 }

@@ -58,7 +58,7 @@ function judge(score: Score, test: GoTest, at: GoRun): void {
     return;
   }
   // A test with subtests fails if one of them does, and those are counted themselves.
-  if (!test.hasParts) score.fail(check, test.said);
+  if (!test.hasFailedParts) score.fail(check, test.said);
 }
 
 /** Runs the matching tests. Returns an error if the program ended early. */
@@ -73,7 +73,9 @@ async function runTests(
   const args = Object.entries(flags).map(([name, value]) => `-test.${name}=${value}`);
   const result = await run(program, args, { cwd, env, timeoutMs });
   const tests = readGoTests(result.stdout);
-  const explained = result.status === 0 || tests.some(({ outcome }) => outcome === 'fail');
+  // A program that has run all its tests ends with 0 or 1.
+  const hasFailures = tests.some(({ outcome }) => outcome === 'fail');
+  const explained = result.status === (hasFailures ? 1 : 0);
   const panic = /^panic: .*(\n.*){0,12}/m.exec(result.stdout + result.stderr)?.[0];
   const said = `status ${result.status}: ${result.stderr.trim().slice(-600)}`;
   return { tests, ending: panic ?? (explained ? '' : said) };
