@@ -3,13 +3,13 @@
  * nodes, while one node after the other is restarted. It takes about ten minutes, so it only runs
  * in the proofs. SASL is tested with a single node.
  *
- * The chains of classic groups run afterwards, without restarts. They stop at any failed attempt to join, which
- * the client reports before it tries again, and a restart can cause one with any broker.
+ * Its chains of groups stop at any failed attempt to join, which the client reports before it tries again. A restart
+ * can cause one with any broker, so such a chain counts neither way. All chains then also run without restarts.
  */
 import { pause } from '@odradek/world/node';
 import { type NodeCluster, startCluster } from '../../harness/brokers/cluster.ts';
 import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
-import { type GoRun, kgoTests, runAndJudge } from '../franz-go/kgo-tests.ts';
+import { CHAINS, type GoRun, kgoTests, runAndJudge } from '../franz-go/kgo-tests.ts';
 
 const records = { usual: 5000, all: 50_000 };
 /** The time between the restart of one node and the stop of the next. */
@@ -23,13 +23,11 @@ const RESTARTS_BETWEEN_PAUSES = 24;
 const TIMEOUT_MS = 1_500_000;
 /** Tests that need a listener with SASL, or only wait. */
 const LEFT_OUT = 'SCRAM|SASL|TestIssue337|TestIssue434|TestIssue523';
-/** Go also counts `range/848` as a part of `range`. */
-const CLASSIC_CHAINS = '^Test(GroupETL|TxnEtl)$/^(range|cooperative-sticky)$';
+const FAILED_JOIN = /poll got unexpected errs: \[\{ 0 unable to join group session/;
 
 export const franzGoCluster: Suite = {
   name: 'franz-go-cluster',
-  proves:
-    'franz-go’s own tests pass with three nodes, which are restarted repeatedly except during the chains of classic groups',
+  proves: 'franz-go’s own tests pass with three nodes that are restarted repeatedly',
   inputs: ['packages/broker', 'interop/peers/franz-go'],
   ciParts: [],
   run: runFranzGoCluster,
@@ -55,8 +53,7 @@ async function runFranzGoCluster(score: Score, options: SuiteOptions): Promise<v
   const restarts = restartInTurn(cluster, ended.signal);
   // If a node does not restart, the suite fails after the tests.
   restarts.catch(() => undefined);
-  const leftOut = `${LEFT_OUT}|${CLASSIC_CHAINS}`;
-  await runAndJudge(score, { ...at, leftOut }, options.words.join('|') || '.');
+  await runAndJudge(score, { ...at, inconclusive: FAILED_JOIN }, options.words.join('|') || '.');
   ended.abort();
   const count = await restarts;
   score.say(`nodes were restarted ${count} times`);
@@ -64,7 +61,7 @@ async function runFranzGoCluster(score: Score, options: SuiteOptions): Promise<v
     if (count < cluster.nodes.length) throw new Error(`${count} restarts`);
   });
   if (options.words.length === 0)
-    await runAndJudge(score, { ...at, remark: ' (no restarts)' }, CLASSIC_CHAINS);
+    await runAndJudge(score, { ...at, remark: ' (no restarts)' }, CHAINS);
 }
 
 /** Returns the number of restarts until the signal. */

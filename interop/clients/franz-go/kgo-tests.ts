@@ -22,6 +22,9 @@ const notSupported: ReadonlySet<string> = new Set(['TestIssueProduceBrokerTooOld
  */
 const RACY = 'Test848RegexBrokerResolves';
 
+/** The tests that pass records through chains of groups. They hang if only some of their subtests are chosen. */
+export const CHAINS = 'GroupETL|TxnEtl';
+
 /** Which tests to run, and how. */
 export interface GoRun {
   readonly program: string;
@@ -32,6 +35,8 @@ export interface GoRun {
   /** Is added to the name of each check. */
   readonly remark: string;
   readonly timeoutMs: number;
+  /** A test that ends with such an error says nothing about the brokers. */
+  readonly inconclusive?: RegExp;
 }
 
 /**
@@ -57,6 +62,8 @@ function judge(score: Score, test: GoTest, at: GoRun): void {
     if (!notSupported.has(test.name)) score.fail(check, `it skips itself: ${test.said}`);
     return;
   }
+  if (at.inconclusive?.test(test.said) === true)
+    return score.say(`${check} is inconclusive: ${test.said}`);
   // A test with subtests fails if one of them does, and those are counted themselves.
   if (!test.hasFailedParts) score.fail(check, test.said);
 }

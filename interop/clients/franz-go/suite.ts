@@ -11,12 +11,11 @@ import { runJava } from '../../harness/programs/java.ts';
 import { freePort } from '../../harness/programs/ports.ts';
 import { java } from '../../harness/programs/toolchains.ts';
 import type { Score, Suite, SuiteOptions } from '../../harness/suite.ts';
-import { type GoRun, kgoTests, runAndJudge } from './kgo-tests.ts';
+import { CHAINS, type GoRun, kgoTests, runAndJudge } from './kgo-tests.ts';
 
 /** With fewer records, the share group tests may see no released records, which they require. */
 const records = { usual: 5000, all: 20_000 };
 const WAIT_LONG = 'TestIssue337|TestIssue434|TestIssue523';
-const CHAINS = 'GroupETL|TxnEtl';
 const TIMEOUT_MS = 560_000;
 
 /** The user for the second listener, which requires SASL. */
