@@ -3,7 +3,7 @@
 // would load the type stripper into what is measured.
 import { appendFileSync, readdirSync } from 'node:fs';
 import { basename } from 'node:path';
-import { getHeapCodeStatistics } from 'node:v8';
+import { getHeapCodeStatistics, getHeapSpaceStatistics } from 'node:v8';
 import { isMainThread, threadId } from 'node:worker_threads';
 
 const { CHURN_NODE_ID: nodeId, CHURN_SAMPLES_FILE: file, CHURN_SAMPLE_MS: sampleMs } = process.env;
@@ -19,7 +19,10 @@ setInterval(() => {
   const codeBytes = code.code_and_metadata_size + code.bytecode_and_metadata_size;
   const figures = { heapBytes: heapUsed - codeBytes, codeBytes, bufferBytes: external };
   if (isMainThread) {
-    figures.residentBytes = rss;
+    // V8 doubles and shrinks this space with the load, up to a fixed limit. It is empty after a collection.
+    const young = getHeapSpaceStatistics().find((space) => space.space_name === 'new_space');
+    figures.youngBytes = young.physical_space_size;
+    figures.residentBytes = rss - figures.youngBytes;
     figures.descriptors = readdirSync('/dev/fd').length;
   }
   const sample = { atMs: Date.now(), source: `node ${nodeId}, ${name} (${process.pid})`, figures };
