@@ -7,6 +7,7 @@ import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { until } from '@odradek/world/testing';
 import { olderRelease } from '../harness/programs/older-release.ts';
+import { recordDelays, recordJobs } from './delays.ts';
 import { recordGateway } from './gateway.ts';
 import { recordIceberg } from './iceberg.ts';
 import { recordLinks } from './links.ts';
@@ -28,6 +29,10 @@ if (has(release, 'tier')) await fillTierAndBackUp(bin.value);
 if (has(release, 'links')) await recordLinks(site, release, bin.value);
 if (has(release, 'iceberg')) await recordIceberg(site);
 if (has(release, 'gateway')) await recordGateway(site);
+if (has(release, 'delays')) {
+  await recordDelays(site);
+  await recordJobs(site, bin.value);
+}
 await site.stop();
 site.save();
 if (has(release, 'views')) await recordViews(release, bin.value);

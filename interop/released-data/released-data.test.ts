@@ -8,6 +8,7 @@ import { Client } from '@odradek/client';
 import { eventually } from '@odradek/world/testing';
 import { scripts } from '../harness/brokers/nodes.ts';
 import { runOrThrow } from '../harness/programs/command.ts';
+import { checkDelays, checkJobs } from './delays.ts';
 import { checkCursor, checkEventId, checkReceipts } from './gateway.ts';
 import { checkProblem, checkTables } from './iceberg.ts';
 import { checkLinks, NOWHERE } from './links.ts';
@@ -48,6 +49,10 @@ for (const release of RELEASES) {
       await t.test('a cursor of the gateway', () => checkCursor(site));
       await t.test('an event id of the gateway', () => checkEventId(site));
       await t.test('a queue of the gateway, and its receipts', () => checkReceipts(site));
+    }
+    if (has(release, 'delays')) {
+      await t.test('delayed records', () => checkDelays(site));
+      await t.test('unfinished and failed jobs', () => checkJobs(site));
     }
     await t.test('nothing was found damaged or set aside', () => {
       const lines = site

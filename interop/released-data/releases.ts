@@ -1,7 +1,16 @@
 /** The releases whose data is in `vectors/released`, and what each was the first to have. */
 
 /** Oldest first. */
-export const RELEASES: readonly string[] = ['ffe6ecd', '7b9a5e5', 'a665bdf5', 'e9fffa2b'];
+export const RELEASES: readonly string[] = [
+  'ffe6ecd',
+  '7b9a5e5',
+  'a665bdf5',
+  'e9fffa2b',
+  'aea31bf7',
+];
+
+/** Is replaced by the commit of that release, once it has one. */
+const NEXT_RELEASE = 'next';
 
 const since = {
   /** Several processes, the registry, Connect and Streams. Before, there was only the broker. */
@@ -12,9 +21,11 @@ const since = {
   links: 'e9fffa2b',
   iceberg: 'e9fffa2b',
   gateway: 'e9fffa2b',
+  /** With them came jobs. */
+  delays: NEXT_RELEASE,
 } as const;
 
 export function has(release: string, part: keyof typeof since): boolean {
   if (!RELEASES.includes(release)) throw new Error(`add ${release} to RELEASES in releases.ts`);
-  return RELEASES.indexOf(release) >= RELEASES.indexOf(since[part]);
+  return RELEASES.indexOf(release) >= [...RELEASES, NEXT_RELEASE].indexOf(since[part]);
 }

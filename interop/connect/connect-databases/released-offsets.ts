@@ -14,10 +14,12 @@ export const releasedOffsetChecks: Checks<SqlServer> = {
     // A new server gives the table the same id as in the recording, but has other positions in its log.
     await using server = await startSqlServer(kind);
     await checkRelease('a665bdf5', server);
-    await server.sql(`DROP TABLE ${TABLE}`);
-    // Only PostgreSQL's tables have ids, and the other servers take long to start.
-    await using another = kind === 'postgresql' ? await startSqlServer(kind) : undefined;
-    await checkRelease('e9fffa2b', another ?? server);
+    for (const release of ['e9fffa2b']) {
+      await server.sql(`DROP TABLE IF EXISTS ${TABLE}`);
+      // Only PostgreSQL's tables have ids, and the other servers take long to start.
+      await using another = kind === 'postgresql' ? await startSqlServer(kind) : undefined;
+      await checkRelease(release, another ?? server);
+    }
   },
 };
 

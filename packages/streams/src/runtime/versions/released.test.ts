@@ -23,8 +23,9 @@ interface Recording {
 const VERSION_TOPIC = 'app-odradek-version-changelog';
 const library = { ...streams, ...subtopologies, ...manifests, ...testing };
 const recording = recordingOf('a665bdf5');
-/** The first release that stores the typed form, in the field `format2`. */
-const typed = recordingOf('e9fffa2b');
+/** The releases that store the typed form, in the field `format2`. */
+const typed = ['e9fffa2b'].map(recordingOf);
+const typedManifests = typed.flatMap((each) => each.manifests);
 const cases = recording.refusals.map((refused, seed) => ({
   seed,
   refused,
@@ -44,11 +45,11 @@ const asJson = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
 const withoutFormat2 = (text: string): string =>
   JSON.stringify({ ...JSON.parse(text), format2: undefined });
 
-test('a manifest of either release is read as the data that its topology gives now', () => {
+test('a manifest of any release is read as the data that its topology gives now', () => {
   const shapeOf = ({ name, kind, topics, origin }: manifests.StoreEntry) =>
     asJson({ name, kind, topics, origin });
-  assert.ok(recording.manifests.length > 50 && typed.manifests.length > 50);
-  for (const { seed, text } of [...recording.manifests, ...typed.manifests]) {
+  assert.ok([recording, ...typed].every((each) => each.manifests.length > 50));
+  for (const { seed, text } of [...recording.manifests, ...typedManifests]) {
     const now = manifests.manifestOf(
       subtopologies.subtopologiesOf(randomTopology(library, seed), 'app'),
       [],
@@ -61,8 +62,8 @@ test('a manifest of either release is read as the data that its topology gives n
   }
 });
 
-test('the typed form of 0.4.0 is read whole, and written again with the same text', () => {
-  for (const { seed, text } of typed.manifests) {
+test('the typed form is read whole, and written again with the same text', () => {
+  for (const { seed, text } of typedManifests) {
     const stored = decodeManifest(text) ?? assert.fail(`seed ${seed}`);
     const { stores, unlogged } = stored.manifest;
     assert.deepEqual(asJson({ stores, unlogged }), JSON.parse(text).format2, `seed ${seed}`);
@@ -107,8 +108,10 @@ for (const { seed, text } of recording.manifests.slice(0, 14)) {
       const withoutIds = (json: string) =>
         json.replaceAll(/("(?:\w+Id|app-[^"]+)":)"[^"]*"/g, '$1""');
       assert.equal(withoutIds(released), withoutIds(text));
-      const ofTyped = typed.manifests.find((each) => each.seed === seed) ?? assert.fail();
-      assert.equal(withoutIds(written), withoutIds(ofTyped.text));
+      for (const release of typed) {
+        const ofTyped = release.manifests.find((each) => each.seed === seed) ?? assert.fail();
+        assert.equal(withoutIds(written), withoutIds(ofTyped.text));
+      }
       await using producer = app.client.producer();
       await producer.send({ topic: VERSION_TOPIC, key: 'manifest', value: released });
       const stored = await app.read(VERSION_TOPIC);
@@ -121,12 +124,12 @@ for (const { seed, text } of recording.manifests.slice(0, 14)) {
     }));
 }
 
-test('the rules refuse the same stores and topics as both releases', () => {
+test('the rules refuse the same stores and topics as each release', () => {
   for (const { seed, refused, versions } of cases) {
     const names = changesBetween(versions, strict).flatMap(({ name, isRefused }) =>
       isRefused ? name : [],
     );
-    for (const recorded of [refused, typed.refusals[seed]])
+    for (const recorded of [refused, ...typed.map(({ refusals }) => refusals[seed])])
       assert.deepEqual(names.sort(), recorded?.map(([name]) => name).sort(), `seed ${seed}`);
   }
 });
