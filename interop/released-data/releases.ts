@@ -1,13 +1,7 @@
 /** The releases whose data is in `vectors/released`, and what each was the first to have. */
 
 /** Oldest first. */
-export const RELEASES: readonly string[] = [
-  'ffe6ecd',
-  '7b9a5e5',
-  'a665bdf5',
-  'e9fffa2b',
-  'aea31bf7',
-];
+export const RELEASES: readonly string[] = ['ffe6ecd', '7b9a5e5', 'a665bdf5', 'e9fffa2b'];
 
 /** Is replaced by the commit of that release, once it has one. */
 const NEXT_RELEASE = 'next';
