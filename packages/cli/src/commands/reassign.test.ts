@@ -2,15 +2,27 @@ import assert from 'node:assert/strict';
 import { readFileSync, writeFileSync } from 'node:fs';
 import test from 'node:test';
 import { type Admin, Client } from '@odradek/client';
+import { untilMetadataIsCurrent } from '@odradek/operations/moves';
+import { nodeWorld } from '@odradek/world/node';
 import { eventually } from '@odradek/world/testing';
 import { runCommand } from '../run-command.ts';
 import { captured } from '../testing/stage.ts';
 import { ThreeNodes } from '../testing/three-nodes.ts';
 
+/** Resolves when all brokers know the topics, since a command may ask any of them. */
+async function createTopics(
+  client: Client,
+  topics: Parameters<Admin['createTopics']>[0],
+): Promise<void> {
+  const admin = client.admin();
+  await admin.createTopics(topics);
+  await untilMetadataIsCurrent({ admin, world: nodeWorld(), signal: new AbortController().signal });
+}
+
 test('a move says which stopped broker it waits for, and ends when that runs', async () => {
   await using nodes = await ThreeNodes.start();
   await using client = new Client({ bootstrapServers: nodes.bootstrapServers, logLevel: 'error' });
-  await client.admin().createTopics([
+  await createTopics(client, [
     { name: 'from', assignments: [[3]] },
     { name: 'to', assignments: [[1]] },
   ]);
@@ -32,7 +44,7 @@ test('a move says which stopped broker it waits for, and ends when that runs', a
 test('a move that is cancelled fails, and says so', async () => {
   await using nodes = await ThreeNodes.start();
   await using client = new Client({ bootstrapServers: nodes.bootstrapServers, logLevel: 'error' });
-  await client.admin().createTopics([{ name: 't', assignments: [[1]] }]);
+  await createTopics(client, [{ name: 't', assignments: [[1]] }]);
   const { context, outcome } = captured();
   await nodes.stopNode(3);
   const words = `reassign t --replicas 1,3 --partition 0 --bootstrap-server ${nodes.bootstrapServers}`;
@@ -47,7 +59,7 @@ test('a move succeeds although the metadata shows its end late', async (t) => {
   await using nodes = await ThreeNodes.start();
   await using client = new Client({ bootstrapServers: nodes.bootstrapServers, logLevel: 'error' });
   const admin = client.admin();
-  await admin.createTopics([{ name: 't', assignments: [[1]] }]);
+  await createTopics(client, [{ name: 't', assignments: [[1]] }]);
   const { context, outcome } = captured();
   await nodes.stopNode(3);
   const words = `reassign t --replicas 3 --partition 0 --bootstrap-server ${nodes.bootstrapServers}`;
@@ -71,9 +83,8 @@ test('a move names the earlier throttles that hold instead of its own', async ()
   await using nodes = await ThreeNodes.start();
   await using client = new Client({ bootstrapServers: nodes.bootstrapServers, logLevel: 'error' });
   const configs = { 'leader.replication.throttled.replicas': '*' };
-  await client.admin().createTopics([{ name: 't', assignments: [[1]], configs }]);
+  await createTopics(client, [{ name: 't', assignments: [[1]], configs }]);
   const line = 'reassign t --replicas 2 --partition 0 --throttle 1000000';
-  await eventually(async () => assert.equal((await nodes.run('topics describe t')).status, 0));
   const { status, error } = await nodes.run(line);
   assert.equal(status, 0, error);
   assert.match(error, /does not replace the throttles that are set on topic t\./);
@@ -82,7 +93,7 @@ test('a move names the earlier throttles that hold instead of its own', async ()
 test('a throttled move away from a stopped broker ends, and leaves no throttle', async () => {
   await using nodes = await ThreeNodes.start();
   await using client = new Client({ bootstrapServers: nodes.bootstrapServers, logLevel: 'error' });
-  await client.admin().createTopics([{ name: 't', assignments: [[1, 3]] }]);
+  await createTopics(client, [{ name: 't', assignments: [[1, 3]] }]);
   await nodes.stopNode(3);
   await eventually(async () => assert.match((await nodes.run('cluster status')).out, /2 of 3/));
   const line = 'reassign t --replicas 1,2 --partition 0 --throttle 1000000';
@@ -97,7 +108,7 @@ test('a throttled move away from a stopped broker ends, and leaves no throttle',
 test('a move says that it waits for the repair of its leader', async () => {
   await using nodes = await ThreeNodes.start();
   await using client = new Client({ bootstrapServers: nodes.bootstrapServers, logLevel: 'error' });
-  await client.admin().createTopics([{ name: 't', assignments: [[3]] }]);
+  await createTopics(client, [{ name: 't', assignments: [[3]] }]);
   await using producer = client.producer();
   for (const value of ['first', 'second', 'third']) await producer.send({ topic: 't', value });
   await nodes.stopNode(3);
