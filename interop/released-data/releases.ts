@@ -15,7 +15,7 @@ const since = {
   links: 'e9fffa2b',
   iceberg: 'e9fffa2b',
   gateway: 'e9fffa2b',
-  /** With them came jobs. */
+  /** Delayed delivery and job queues. */
   delays: NEXT_RELEASE,
 } as const;
 

@@ -4,7 +4,7 @@
  * in the proofs. SASL is tested with a single node.
  *
  * Its chains of groups stop at any failed attempt to join, which the client reports before it tries again. A restart
- * can cause one with any broker, so such a chain counts neither way. All chains then also run without restarts.
+ * can cause such an attempt, so that chain is reported as inconclusive. All chains then also run without restarts.
  */
 import { pause } from '@odradek/world/node';
 import { type NodeCluster, startCluster } from '../../harness/brokers/cluster.ts';
@@ -15,8 +15,8 @@ const records = { usual: 5000, all: 50_000 };
 /** The time between the restart of one node and the stop of the next. */
 const REST_MS = 3000;
 /**
- * A coordinator that has moved begins all sessions anew. Without a pause that is longer than a session, a
- * member whose request to leave was lost would stay in its group for ever.
+ * A new coordinator restarts the session timers of all members. Without a pause that is longer than the
+ * session timeout, a member whose LeaveGroup request was lost would never expire.
  */
 const PAUSE_MS = 50_000;
 const RESTARTS_BETWEEN_PAUSES = 24;
