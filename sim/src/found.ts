@@ -332,5 +332,13 @@ export const foundCases: readonly FoundCase[] = [
     nodeCount: 3,
     faultMs: 10_000,
   },
+  {
+    about:
+      'a former coordinator replaced the recovery point by an earlier one, whose records were deleted',
+    seed: 3280,
+    workload: sitePairs,
+    nodeCount: 3,
+    faultMs: 10_000,
+  },
   ...foundOperations,
 ];

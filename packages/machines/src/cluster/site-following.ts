@@ -8,7 +8,14 @@ import { linkedPartitionOf, linkOfTopic } from './link-state.ts';
 import { refusal, success } from './outcomes.ts';
 import type { ClusterRules } from './rules.ts';
 import { changesToDefinitions } from './site-definitions.ts';
-import { pointRecordsOf, type Site, siteOf, siteRecordOf } from './site-state.ts';
+import {
+  type PointBounds,
+  pointOfTopic,
+  pointRecordsOf,
+  type Site,
+  siteOf,
+  siteRecordOf,
+} from './site-state.ts';
 import { followTopics, type Portion } from './site-topics.ts';
 import type { ClusterState } from './state.ts';
 
@@ -16,6 +23,7 @@ type State = Immutable<ClusterState>;
 type Standby = Extract<Site, { role: 'standby' }>;
 
 const DONE: Portion = { entries: [], isComplete: true };
+const UNUSABLE: Portion = { entries: [], isComplete: false };
 
 export function followSite(
   state: State,
@@ -72,7 +80,8 @@ function withPoint(
       const { missed } = linkedPartitionOf(state, topic.name, partition);
       return missed !== undefined && missed.toOffset > startOffset && missed.fromOffset < endOffset;
     });
-    if (hasGap && isCopied) return { entries: [], isComplete: false };
+    if (hasGap && isCopied) return UNUSABLE;
+    if (isEarlier(partitions, pointOfTopic(state, topic.name))) return UNUSABLE;
     entries.push(...pointRecordsOf(state, topic.name, partitions));
   }
   const point = { takenMs, ageMs, finalOffset: isFinal ? metadataOffset : undefined };
@@ -80,4 +89,18 @@ function withPoint(
     entries: isCopied ? [...entries, siteRecordOf({ ...site, point })] : entries,
     isComplete: true,
   };
+}
+
+/**
+ * The standby has deleted and compacted records as far as its stored point allows, so it cannot return to an earlier
+ * point. Such a point arrives when a request is delayed, or when a former coordinator finishes its round.
+ * The clocks of two brokers cannot be compared, so the positions in the logs decide. A lower end offset in a later
+ * leader epoch is a later position, which an unclean election leaves.
+ */
+function isEarlier(point: readonly PointBounds[], stored: readonly PointBounds[]): boolean {
+  return stored.some((before, partition) => {
+    const now = point[partition];
+    if (now === undefined) return true;
+    return (now.leaderEpoch - before.leaderEpoch || now.endOffset - before.endOffset) < 0;
+  });
 }

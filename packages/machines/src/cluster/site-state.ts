@@ -56,14 +56,16 @@ export interface PointBounds {
   /** No transaction was open before it. */
   readonly stableOffset: number;
   readonly endOffset: number;
+  /** Of the leader at the active site that read these offsets. */
+  readonly leaderEpoch: number;
 }
 
-type StoredBounds = readonly [start: number, stable: number, end: number];
+type StoredBounds = readonly [start: number, stable: number, end: number, leaderEpoch: number];
 
 export const NO_PAIR = 'AAAAAAAAAAAAAAAAAAAAAA';
 const UNPAIRED: Site = { role: 'unpaired', pairId: NO_PAIR, term: 0, keptUsers: [] };
 /** A partition that was created after the point. */
-const NOTHING: StoredBounds = [0, 0, 0];
+const NOTHING: StoredBounds = [0, 0, 0, -1];
 
 export function siteOf(state: State): Site {
   const text = state.configs.get(configKey(siteResourceType.site, ''))?.get(SITE_ENTRY);
@@ -118,7 +120,12 @@ export function pointRecordsOf(
   return Array.from({ length }, (_, part) => {
     const some = partitions.slice(part * PARTITIONS_PER_RECORD, (part + 1) * PARTITIONS_PER_RECORD);
     const stored = some.map(
-      (each): StoredBounds => [each.startOffset, each.stableOffset, each.endOffset],
+      (each): StoredBounds => [
+        each.startOffset,
+        each.stableOffset,
+        each.endOffset,
+        each.leaderEpoch,
+      ],
     );
     return linkRecordOf(siteResourceType.point, topic, String(part), JSON.stringify(stored));
   }).filter(({ name, value }) => before?.get(name) !== value);
@@ -129,6 +136,6 @@ function storedPart(state: State, topic: string, part: number): StoredBounds[] |
   return text === undefined ? undefined : (JSON.parse(text) as StoredBounds[]);
 }
 
-function boundsOf([startOffset, stableOffset, endOffset]: StoredBounds): PointBounds {
-  return { startOffset, stableOffset, endOffset };
+function boundsOf([startOffset, stableOffset, endOffset, leaderEpoch]: StoredBounds): PointBounds {
+  return { startOffset, stableOffset, endOffset, leaderEpoch };
 }

@@ -8,7 +8,7 @@ import { aclOperation, aclPatternType, aclPermission, aclResourceType } from './
 import type { FollowSite } from './commands.ts';
 import { linkedPartitionOf } from './link-state.ts';
 import { definedTopicsOf, definitionsOf } from './site-definitions.ts';
-import { failoverTermOf, siteOf } from './site-state.ts';
+import { failoverTermOf, type PointBounds, pointOfTopic, siteOf } from './site-state.ts';
 import { ExampleCluster } from './testing/example-cluster.ts';
 
 const PAIR = { pairId: 'cGFpcnBhaXJwYWlycGFpcg', keptUsers: ['node'], nowMs: 0 };
@@ -172,7 +172,8 @@ test('a point with a gap is not stored, and a takeover cuts at the last one that
   const topicId = active.createTopic('a', 1, 2);
   follow(standby, active);
   const store = (startOffset: number, endOffset: number): boolean => {
-    const topics = [{ topicId, partitions: [{ startOffset, stableOffset: endOffset, endOffset }] }];
+    const bounds = { startOffset, stableOffset: endOffset, endOffset, leaderEpoch: 0 };
+    const topics = [{ topicId, partitions: [bounds] }];
     return send(standby, { point: { isCopied: true, isFinal: false, ageMs: 0, topics } })
       .isComplete;
   };
@@ -199,6 +200,43 @@ test('a point with a gap is not stored, and a takeover cuts at the last one that
   failOver(active, standby);
   assert.equal(linkedPartitionOf(standby.state, 'a', 0).cut?.offset, 25);
   assert.equal(send(standby, { term: 0 }).errorCode, errorCode.INVALID_REQUEST);
+});
+
+test('a standby keeps the latest point, in whichever order the points arrive', () => {
+  const events = fc.record({
+    type: fc.constantFrom('write', 'election', 'unclean election', 'grow'),
+    partition: fc.nat(2),
+    arrival: fc.nat(),
+  });
+  const histories = fc.array(events, { minLength: 1, maxLength: 20 });
+  const property = fc.property(histories, fc.boolean(), (history, isCopied) => {
+    const [active, standby] = newPair();
+    const topicId = active.createTopic('a', 1, 2);
+    follow(standby, active);
+    const empty: PointBounds = { startOffset: 0, stableOffset: 0, endOffset: 0, leaderEpoch: 0 };
+    let partitions = [empty];
+    const points = history.map(({ type, partition, arrival }, order) => {
+      const index = partition % partitions.length;
+      const before = partitions[index] ?? empty;
+      const written = { write: 3, election: 0, 'unclean election': -2, grow: 0 }[type];
+      const endOffset = Math.max(0, before.endOffset + written);
+      const leaderEpoch = before.leaderEpoch + (type === 'write' ? 0 : 1);
+      partitions =
+        type === 'grow'
+          ? [...partitions, empty]
+          : partitions.with(index, { ...empty, stableOffset: endOffset, endOffset, leaderEpoch });
+      return { order, arrival, partitions };
+    });
+    let latest = -1;
+    for (const point of points.toSorted((a, b) => a.arrival - b.arrival)) {
+      const topics = [{ topicId, partitions: point.partitions }];
+      const reply = send(standby, { point: { isCopied, isFinal: false, ageMs: 0, topics } });
+      assert.equal(reply.isComplete, point.order > latest);
+      latest = Math.max(latest, point.order);
+      assert.deepEqual(pointOfTopic(standby.state, 'a'), points[latest]?.partitions);
+    }
+  });
+  fc.assert(property, { seed: 1, numRuns: 150 });
 });
 
 test('metadata that has gone back deletes nothing at the standby', () => {

@@ -25,10 +25,14 @@ import {
 } from '../codec/schema.ts';
 
 const outcome = { throttleTimeMs: int32(), errorCode: int16(), errorMessage: nullable(string()) };
-const bounds = { startOffset: int64(), stableOffset: int64(), endOffset: int64() };
+const bounds = {
+  startOffset: int64(),
+  stableOffset: int64(),
+  endOffset: int64(),
+  leaderEpoch: int32(),
+};
 const reading = {
   ...bounds,
-  leaderEpoch: int32(),
   /** Compaction may have dropped records for later ones up to here. */
   compactedOffset: int64(),
 };
@@ -124,7 +128,7 @@ export const followSite = api(
     { apiKey: 1009, type: 'response', ...versions },
     {
       ...outcome,
-      /** False if the definitions must be sent again, or if the copy has a gap within the point. */
+      /** False if the definitions must be sent again, if the copy has a gap within the point, or if a later point is stored. */
       isComplete: bool(),
     },
   ),
