@@ -1,5 +1,12 @@
 /** A pair of sites as tables and sentences. */
-import type { Drill, Loss, Rejoined, RejoinPlan, SiteFinding } from '@odradek/operations/sites';
+import type {
+  Drill,
+  Loss,
+  Rejoined,
+  RejoinPlan,
+  SiteFinding,
+  TakenOver,
+} from '@odradek/operations/sites';
 import { withCode } from '@odradek/world/problems';
 import { some } from '@odradek/world/text';
 import type { Context } from '../process/context.ts';
@@ -71,6 +78,14 @@ export function printRejoined(
 }
 
 /** The largest first. */
+export function printShortfalls(context: Context, { shortfalls }: TakenOver): void {
+  if (shortfalls.length === 0) return;
+  context.print(
+    '\nThis site also lacks the following records from before its recovery point, for example because a power failure hit all replicas of their partitions. Transactions may be incomplete, and the offsets of groups may not match the records, so check the applications that use these partitions:',
+  );
+  printLosses(context, shortfalls);
+}
+
 export function printLosses(context: Context, losses: readonly Loss[]): void {
   if (losses.length === 0) return;
   const rows = losses

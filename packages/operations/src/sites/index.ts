@@ -18,4 +18,5 @@ export {
   planSwitchOver,
   type SwitchOverPlan,
   switchOverSite,
+  type TakenOver,
 } from './take-over.ts';

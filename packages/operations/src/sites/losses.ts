@@ -1,4 +1,4 @@
-/** What a site has beyond a recovery point. */
+/** What a site has beyond a recovery point, and what it lacks of one. */
 import { type Admin, type SiteDescription, SpecialTime } from '@odradek/client/any-world';
 import { isOwnTopicOfSite } from '@odradek/machines/cluster';
 import { keyOf } from '../partition-key.ts';
@@ -27,6 +27,27 @@ export async function lossesOf(
   });
 }
 
+/**
+ * The records of its recovery point that a site lacks after a takeover, as when a power failure hit all replicas of the
+ * standby. The end of the log would not tell them, since the new leader has appended the markers of aborted transactions.
+ */
+export async function shortfallsOf(
+  admin: Admin,
+  { topics: point, term }: SiteDescription,
+  signal: AbortSignal,
+): Promise<Loss[]> {
+  const byId = new Map(point.map(({ topicId, endOffsets }) => [topicId, endOffsets]));
+  const served = await endsOf(admin, signal, { withInternal: true });
+  const found = served.map(async ({ topic, topicId = '', partition }) => {
+    const pointOffset = byId.get(topicId)?.[partition] ?? 0;
+    if (pointOffset === 0) return [];
+    const fromOffset = await admin.terms.endOf({ topic, partition }, term - 1, { signal });
+    const count = pointOffset - fromOffset;
+    return count > 0 ? [{ topic, partition, fromOffset, count }] : [];
+  });
+  return (await Promise.all(found)).flat();
+}
+
 /** The topics in which some of these records are in the tier. Only local segments can be set aside. */
 export async function tieredAmong(
   admin: Admin,
@@ -41,7 +62,7 @@ export async function tieredAmong(
 }
 
 /** Resolves when each partition that has a leader serves requests. */
-export async function endsOf(admin: Admin, signal: AbortSignal, { withInternal = false } = {}) {
+async function endsOf(admin: Admin, signal: AbortSignal, { withInternal = false } = {}) {
   const all = await admin.describeTopics(undefined, { signal });
   const topics = all.filter(
     ({ name, isInternal }) => (withInternal || !isInternal) && !isOwnTopicOfSite(name),

@@ -16,7 +16,7 @@ import {
   type SiteContext,
 } from './context.ts';
 import { type Drill, drillOf, drillSites } from './drill.ts';
-import { endsOf } from './losses.ts';
+import { type Loss, shortfallsOf } from './losses.ts';
 import type { SiteFinding } from './problems.ts';
 import {
   planRejoin,
@@ -60,14 +60,22 @@ async function haveSameTopics({ admin, other, signal }: SiteContext): Promise<bo
   return (await other.describeTopics(undefined, { signal })).some(({ id }) => own.has(id));
 }
 
+export interface TakenOver {
+  /** The records from before the recovery point that this site had copied, and has lost since. */
+  readonly shortfalls: readonly Loss[];
+}
+
 /** Resolves when clients are served here. Whatever came after the recovery point is lost. */
-export async function failOverSite(context: SiteContext, shown?: Drill): Promise<Drill> {
+export async function failOverSite(
+  context: SiteContext,
+  shown?: Drill,
+): Promise<Drill & TakenOver> {
   const { admin, signal } = context;
   const plan = shown ?? (await planFailOver(context));
   const { role, pairId, term } = plan.site;
   const next = { pairId, term: role === 'standby' || role === 'replaced' ? term + 1 : term };
   await admin.site.alter('fail-over', next, { signal });
-  await finishTakeover(context, next);
+  const shortfalls = await finishTakeover(context, next);
   // The point may have advanced since the plan.
   const site = await describeInTerm(context, next);
   const ends = new Map(site.topics.map(({ name, endOffsets }) => [name, endOffsets]));
@@ -76,7 +84,7 @@ export async function failOverSite(context: SiteContext, shown?: Drill): Promise
     const count = loss.fromOffset + loss.count - fromOffset;
     return count > 0 ? { ...loss, fromOffset, count } : [];
   });
-  return { ...plan, site, losses };
+  return { ...plan, site, losses, shortfalls };
 }
 
 export interface SwitchOverPlan {
@@ -101,7 +109,7 @@ export async function planSwitchOver(context: SiteContext): Promise<SwitchOverPl
  * Loses nothing of the active site, which becomes the standby. A site that was replaced rejoins first, and
  * the result is what it has set aside for that.
  */
-export async function switchOverSite(context: SiteContext): Promise<Rejoined> {
+export async function switchOverSite(context: SiteContext): Promise<Rejoined & TakenOver> {
   const { admin, signal } = context;
   const before = await describeSite(context);
   const mustRejoin =
@@ -122,11 +130,11 @@ export async function switchOverSite(context: SiteContext): Promise<Rejoined> {
     await handOver(context, site);
     await admin.site.alter('switch-over', next, { signal });
   }
-  await finishTakeover(context, next);
+  const shortfalls = await finishTakeover(context, next);
   // After a failover, the other site keeps its last records until its operator has seen them.
   if ((await describeInTerm(context, next)).takeover?.isPlanned === true)
     await rejoinSite(reversed(context));
-  return rejoined;
+  return { ...rejoined, shortfalls };
 }
 
 async function reachOther(context: SiteContext, site: SiteDescription): Promise<SiteDescription> {
@@ -195,21 +203,23 @@ async function untilServicesStopped(context: SiteContext): Promise<void> {
 async function finishTakeover(
   context: SiteContext,
   pair: Pick<SiteDescription, 'pairId' | 'term'>,
-): Promise<void> {
+): Promise<Loss[]> {
   const { admin, signal } = context;
   while (!(await admin.site.alter('open-topics', pair, { signal }))) signal.throwIfAborted();
   await untilMetadataIsCurrent(context);
   const site = await describeInTerm(context, pair);
+  let shortfalls: Loss[] = [];
   if (site.role === 'taking-over') {
     const isPlanned = site.takeover?.isPlanned === true;
     await patiently(context, deadlineIn(context, STEP_MS_MAX, REPEAT), async () => {
-      await endsOf(admin, signal, { withInternal: true });
+      shortfalls = await shortfallsOf(admin, site, signal);
       await checkGroupsAreFree(context, isPlanned);
     });
     if (!isPlanned) await untilLeaseIsOver(context, pair);
   }
   await admin.site.alter('activate', pair, { signal });
   await untilMetadataIsCurrent(context);
+  return shortfalls;
 }
 
 /** A broker that is behind still describes the site as it was before the takeover. */

@@ -1,5 +1,6 @@
 /** What must be true of a site after all takeovers, by a computation over the events that it has. */
 import { type Admin, type Client, ClientError } from '@odradek/client/any-world';
+import type { TakenOver } from '@odradek/operations/sites';
 import { Violation } from '../../checkers/violation.ts';
 import { type Applications, COUNTS, EVENTS } from './applications.ts';
 import { NUMBERED } from './streams.ts';
@@ -52,6 +53,15 @@ export async function checkResults(
   const skipped = ids.difference(read);
   if (skipped.size > 0) throw new ClientError(`the group has not read ${[...skipped].join()}`);
   return lost.length;
+}
+
+/** No fault of this workload takes committed records from a standby. */
+export function checkReachesPoint({ shortfalls }: TakenOver): void {
+  if (shortfalls.length > 0)
+    throw new Violation(
+      'a takeover keeps all records of its recovery point',
+      JSON.stringify(shortfalls),
+    );
 }
 
 function checkNumbers(topic: string, counts: readonly Seen[], survivors: readonly Seen[]): void {

@@ -21,7 +21,7 @@ import { OtherSite } from '../links/other-site.ts';
 import type { RunningWorkload, Workload, WorkloadContext } from '../workload.ts';
 import { Applications, COUNTS, EVENTS, STATE, STEPS } from './applications.ts';
 import { ARCHIVE, Archive } from './archive.ts';
-import { checkResults, definitionsOf, type Window } from './results.ts';
+import { checkReachesPoint, checkResults, definitionsOf, type Window } from './results.ts';
 import { Services } from './services.ts';
 import { NUMBERED, NumberingApplication } from './streams.ts';
 
@@ -165,8 +165,8 @@ class SitePairs implements RunningWorkload {
     if (!isCutOff && random.chance(0.5)) this.#east.freeze();
     else if (!isCutOff) this.#east.kill({ losesPower: random.chance(0.3) });
     const { topics } = await this.#step('describing the standby', this.#west, describeSite);
-    await this.#step('failing over', this.#west, (context) =>
-      failOverSite(this.#interrupted(context)),
+    await this.#step('failing over', this.#west, async (context) =>
+      checkReachesPoint(await failOverSite(this.#interrupted(context))),
     );
     // Clients that reach east stay there, until it learns that it was replaced.
     const endOffsets = topics.find(({ name }) => name === EVENTS)?.endOffsets ?? [];
@@ -181,7 +181,7 @@ class SitePairs implements RunningWorkload {
     await this.#step('deleting a record', active, (_, client) => this.#archive.deleteFirst(client));
     await this.#step('switching over', site, async (context) => {
       if (site !== this.#west) await this.#closeWindow(context);
-      await switchOverSite(this.#interrupted(context));
+      checkReachesPoint(await switchOverSite(this.#interrupted(context)));
     });
     this.#context.probes.reached('site switched over');
   }

@@ -2,7 +2,7 @@
 import { failOverSite, planFailOver } from '@odradek/operations/sites';
 import { command, outputOptions } from '../../command-line/command.ts';
 import { executeOption, printUnchanged, siteOptions, withSites } from '../../site/options.ts';
-import { printDrill, printFindings, printLosses } from '../../site/show.ts';
+import { printDrill, printFindings, printLosses, printShortfalls } from '../../site/show.ts';
 
 export const siteFailOver = command({
   name: 'site fail-over',
@@ -29,7 +29,8 @@ export const siteFailOver = command({
           '\nThe other site still serves clients. odradek site switch-over would lose nothing.',
         );
       if (options.execute !== true) return printUnchanged(context);
-      const { losses, site } = await failOverSite(operation, plan);
+      const outcome = await failOverSite(operation, plan);
+      const { losses, site } = outcome;
       const pointMs = site.takeover?.pointMs ?? -1;
       context.print('\nThis site is active.');
       if (pointMs >= 0)
@@ -37,6 +38,7 @@ export const siteFailOver = command({
           `It lacks what the other site took after ${new Date(pointMs).toISOString()}${losses.length > 0 ? ', which is at least:' : '.'}`,
         );
       printLosses(context, losses);
+      printShortfalls(context, outcome);
       if (site.topics.some(({ name }) => name.endsWith('-changelog')))
         context.print(
           "Instances of Java's Kafka Streams are refused if their local stores may have lost records. Delete their state directories, and start them again.",

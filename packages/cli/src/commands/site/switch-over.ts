@@ -2,7 +2,7 @@
 import { planSwitchOver, switchOverSite } from '@odradek/operations/sites';
 import { command, outputOptions } from '../../command-line/command.ts';
 import { executeOption, printUnchanged, siteOptions, withSites } from '../../site/options.ts';
-import { printFindings, printRejoin, printRejoined } from '../../site/show.ts';
+import { printFindings, printRejoin, printRejoined, printShortfalls } from '../../site/show.ts';
 
 export const siteSwitchOver = command({
   name: 'site switch-over',
@@ -27,7 +27,13 @@ export const siteSwitchOver = command({
       );
       printFindings(context, findings);
       if (options.execute !== true) return printUnchanged(context);
-      printRejoined(context, await switchOverSite(operation));
-      if (!isActive) context.print('\nThis site is active, and has all records of the other one.');
+      const outcome = await switchOverSite(operation);
+      printRejoined(context, outcome);
+      if (isActive) return;
+      const hasAll = outcome.shortfalls.length === 0;
+      context.print(
+        `\nThis site is active${hasAll ? ', and has all records of the other one' : ''}.`,
+      );
+      printShortfalls(context, outcome);
     }),
 });
