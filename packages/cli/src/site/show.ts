@@ -77,7 +77,6 @@ export function printRejoined(
   printLosses(context, losses);
 }
 
-/** The largest first. */
 export function printShortfalls(context: Context, { shortfalls }: TakenOver): void {
   if (shortfalls.length === 0) return;
   context.print(
@@ -86,6 +85,7 @@ export function printShortfalls(context: Context, { shortfalls }: TakenOver): vo
   printLosses(context, shortfalls);
 }
 
+/** The largest first. */
 export function printLosses(context: Context, losses: readonly Loss[]): void {
   if (losses.length === 0) return;
   const rows = losses
