@@ -52,6 +52,12 @@ export async function kgoTests(): Promise<Found<Pick<GoRun, 'program' | 'cwd'>>>
 export async function runAndJudge(score: Score, at: GoRun, pattern: string): Promise<void> {
   const { tests, ending } = await runTests(at, pattern);
   for (const test of tests) judge(score, test, at);
+  const chains = tests.filter(({ name }) => new RegExp(CHAINS).test(name));
+  const passed = chains.filter(({ outcome }) => outcome === 'pass').length;
+  const inconclusive = chains.filter(({ said }) => at.inconclusive?.test(said) === true).length;
+  // Otherwise brokers that never let a group join would pass.
+  if (inconclusive > passed)
+    score.fail('most chains are conclusive', `${inconclusive} are not, and ${passed} have passed`);
   if (ending !== '' || tests.length === 0) score.fail(`to the end${at.remark}`, ending);
 }
 
