@@ -42,12 +42,11 @@ export async function recordJobs({ bootstrap }: Site, scripts: string): Promise<
   const queue = new released.Queue<string>(client, QUEUE);
   await queue.add('completed');
   await queue.add('failed', { id: 'first', headers: { tenant: 'north' } });
-  const worker = await queue.work(
-    ({ data }) => assert.equal(data, 'completed', 'no such address'),
-    {
-      attempts: 1,
-    },
-  );
+  // A failed job keeps its stack trace, and a real one would put local paths into the recording.
+  const error = Object.assign(new Error('no such address'), { stack: 'Error: no such address' });
+  const worker = await queue.work(({ data }) => assert.equal(data, 'completed', error), {
+    attempts: 1,
+  });
   await expectCounts(queue, { unfinished: 0, failed: 1 });
   await worker.stop();
   await queue.add('unfinished');

@@ -66,6 +66,29 @@ export async function checkReceipts(site: Site): Promise<void> {
   for (const { receipt } of tasks) assert.equal(await acknowledge(site, receipt), 200);
 }
 
+export async function recordIdempotencyKey(site: Site): Promise<void> {
+  const admin = site.client.admin();
+  await admin.createTopics([{ name: 'donations' }]);
+  assert.equal(await writeOnce(site, 'first', 1), 0);
+  // The key must not expire, however late the recording is opened.
+  const change = { name: 'retention.ms', value: '-1', operation: 'set' } as const;
+  await admin.alterConfigs([{ type: 'topic', name: '_gateway-keys', changes: [change] }]);
+}
+
+export async function checkIdempotencyKey(site: Site): Promise<void> {
+  assert.equal(await writeOnce(site, 'first', 1), 0);
+  await assert.rejects(writeOnce(site, 'first', 2), /42209/);
+  assert.equal(await writeOnce(site, 'second', 2), 1);
+  assert.deepEqual(await site.records('donations'), ['null=1', 'null=2']);
+}
+
+/** Returns the offset of the record. */
+async function writeOnce(site: Site, key: string, value: number): Promise<number | undefined> {
+  const url = `${site.gateway}/topics/donations`;
+  const written = await site.request(url, { records: [{ value }] }, { 'idempotency-key': key });
+  return (written as { offsets: readonly { offset: number }[] }).offsets[0]?.offset;
+}
+
 function heldBy({ folder }: Site): Held {
   return JSON.parse(readFileSync(join(folder, HELD_FILE), 'utf8'));
 }

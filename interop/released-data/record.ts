@@ -8,9 +8,10 @@ import { join } from 'node:path';
 import { until } from '@odradek/world/testing';
 import { olderRelease } from '../harness/programs/older-release.ts';
 import { recordDelays, recordJobs } from './delays.ts';
-import { recordGateway } from './gateway.ts';
+import { recordGateway, recordIdempotencyKey } from './gateway.ts';
 import { recordIceberg } from './iceberg.ts';
 import { recordLinks } from './links.ts';
+import { recordPair } from './pair.ts';
 import { startPlatform } from './platform.ts';
 import { has } from './releases.ts';
 import { Site } from './site.ts';
@@ -29,6 +30,7 @@ if (has(release, 'tier')) await fillTierAndBackUp(bin.value);
 if (has(release, 'links')) await recordLinks(site, release, bin.value);
 if (has(release, 'iceberg')) await recordIceberg(site);
 if (has(release, 'gateway')) await recordGateway(site);
+if (has(release, 'idempotencyKeys')) await recordIdempotencyKey(site);
 if (has(release, 'delays')) {
   await recordDelays(site);
   await recordJobs(site, bin.value);
@@ -36,6 +38,7 @@ if (has(release, 'delays')) {
 await site.stop();
 site.save();
 if (has(release, 'views')) await recordViews(release, bin.value);
+if (has(release, 'standbySites')) await recordPair(release, bin.value);
 
 async function fillBroker(): Promise<void> {
   const { client } = site;

@@ -9,9 +9,10 @@ import { eventually } from '@odradek/world/testing';
 import { scripts } from '../harness/brokers/nodes.ts';
 import { runOrThrow } from '../harness/programs/command.ts';
 import { checkDelays, checkJobs } from './delays.ts';
-import { checkCursor, checkEventId, checkReceipts } from './gateway.ts';
+import { checkCursor, checkEventId, checkIdempotencyKey, checkReceipts } from './gateway.ts';
 import { checkProblem, checkTables } from './iceberg.ts';
 import { checkLinks, NOWHERE } from './links.ts';
+import { checkPair } from './pair.ts';
 import { startPlatform } from './platform.ts';
 import { has, RELEASES } from './releases.ts';
 import { Site } from './site.ts';
@@ -50,6 +51,8 @@ for (const release of RELEASES) {
       await t.test('an event id of the gateway', () => checkEventId(site));
       await t.test('a queue of the gateway, and its receipts', () => checkReceipts(site));
     }
+    if (has(release, 'idempotencyKeys'))
+      await t.test('an idempotency key of the gateway', () => checkIdempotencyKey(site));
     if (has(release, 'delays')) {
       await t.test('delayed records', () => checkDelays(site));
       await t.test('unfinished and failed jobs', () => checkJobs(site));
@@ -62,6 +65,8 @@ for (const release of RELEASES) {
       assert.doesNotMatch(lines.join('\n'), /ERROR|damage|stray|set aside/);
     });
   });
+  if (has(release, 'standbySites'))
+    test(`a pair of sites of release ${release}`, () => checkPair(release));
 }
 
 async function checkBroker(site: Site): Promise<void> {

@@ -17,6 +17,8 @@ const since = {
   gateway: 'e9fffa2b',
   /** Delayed delivery and job queues. */
   delays: NEXT_RELEASE,
+  idempotencyKeys: NEXT_RELEASE,
+  standbySites: NEXT_RELEASE,
 } as const;
 
 export function has(release: string, part: keyof typeof since): boolean {

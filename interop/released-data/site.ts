@@ -123,8 +123,8 @@ export class Site {
     return lines;
   }
 
-  async request(url: string, body?: unknown): Promise<unknown> {
-    const sending = { method: 'POST', headers: { 'content-type': 'application/json' } };
+  async request(url: string, body?: unknown, headers?: Record<string, string>): Promise<unknown> {
+    const sending = { method: 'POST', headers: { 'content-type': 'application/json', ...headers } };
     const response = await fetch(
       url,
       body === undefined ? {} : { ...sending, body: JSON.stringify(body) },
