@@ -44,6 +44,8 @@ interface ScriptedTopic {
   isLed?: boolean;
   /** The leader of each partition, if it is not node 1. */
   leaders?: number[];
+  /** The nodes that have not learned of it yet. */
+  unknownTo?: readonly number[];
 }
 
 export const HOST = 'broker';
@@ -84,7 +86,9 @@ export class ScriptedBroker {
         maxVersionLevel: level,
       })),
     }));
-    this.on(wire.metadata.request, wire.metadata.response, ({ topics }) => this.#describe(topics));
+    this.on(wire.metadata.request, wire.metadata.response, ({ topics }, { nodeId }) =>
+      this.#describe(topics, nodeId),
+    );
     this.on(wire.findCoordinator.request, wire.findCoordinator.response, ({ coordinatorKeys }) => ({
       coordinators: coordinatorKeys.map((key) => ({ key, nodeId: 1, host: HOST, port: PORT })),
     }));
@@ -197,6 +201,7 @@ export class ScriptedBroker {
 
   #describe(
     asked: Decoded<typeof wire.metadata.request>['topics'],
+    nodeId: number,
   ): Encodable<typeof wire.metadata.response> {
     const names = asked === null ? [...this.topics.keys()] : asked.map(({ name }) => name ?? '');
     return {
@@ -208,7 +213,8 @@ export class ScriptedBroker {
       controllerId: 1,
       topics: names.map((name) => {
         const topic = this.topics.get(name);
-        if (topic === undefined) return { name, errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION };
+        if (topic === undefined || topic.unknownTo?.includes(nodeId))
+          return { name, errorCode: errorCode.UNKNOWN_TOPIC_OR_PARTITION };
         return {
           name,
           topicId: topic.id,

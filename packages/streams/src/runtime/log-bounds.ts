@@ -1,7 +1,10 @@
 /** Looks up where partitions begin and end, to decide what a store has to read. */
 import {
   type Admin,
+  isBrokerError,
+  PartialError,
   SpecialTime,
+  type TopicDescription,
   type TopicPartition,
   type WaitOptions,
 } from '@odradek/client/any-world';
@@ -16,6 +19,9 @@ export interface LogBounds extends TopicPartition {
   readonly endOffset: number;
 }
 
+/** A broker that is down must not hold up the error for a topic that is really missing. */
+const EACH_BROKER_TIMEOUT_MS = 5000;
+
 export async function findBounds(
   admin: Admin,
   topics: readonly string[],
@@ -23,7 +29,7 @@ export async function findBounds(
   options: WaitOptions,
 ): Promise<readonly LogBounds[]> {
   if (topics.length === 0) return [];
-  const described = await admin.describeTopics([...new Set(topics)], options);
+  const described = await describeTopics(admin, [...new Set(topics)], options);
   const partitions = described
     .flatMap(({ name, id, partitions }) =>
       partitions.map(({ partition, leaderEpoch }) => ({
@@ -48,6 +54,28 @@ export async function findBounds(
     startOffset: starts.get(nameOf(each)) ?? 0,
     endOffset: ends.get(nameOf(each)) ?? 0,
   }));
+}
+
+/** Brokers learn of a new topic at different times, so it is missing only if none of them knows it. */
+async function describeTopics(
+  admin: Admin,
+  topics: readonly string[],
+  options: WaitOptions,
+): Promise<readonly TopicDescription[]> {
+  try {
+    return await admin.describeTopics(topics, options);
+  } catch (error) {
+    const causes = error instanceof PartialError ? [...error.failures.values()] : [error];
+    if (!causes.every((cause) => isBrokerError(cause, 'UNKNOWN_TOPIC_OR_PARTITION'))) throw error;
+    const { brokers } = await admin.describeCluster(options);
+    const answers = brokers.map(({ id }) =>
+      admin.describeTopics(topics, { ...options, broker: id, timeoutMs: EACH_BROKER_TIMEOUT_MS }),
+    );
+    return Promise.any(answers).catch(() => {
+      options.signal?.throwIfAborted();
+      throw error;
+    });
+  }
 }
 
 export function nameOf({ topic, partition }: TopicPartition): string {
