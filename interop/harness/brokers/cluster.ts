@@ -187,6 +187,14 @@ export class NodeCluster {
     });
   }
 
+  /** Resolves when the controller has noticed that the node is down. */
+  async whenFenced(nodeId: number): Promise<void> {
+    await this.#until(`broker ${nodeId} to be fenced`, async () => {
+      const { brokers } = await this.#admin().describeCluster();
+      return !brokers.some(({ id, isFenced }) => id === nodeId && !isFenced);
+    });
+  }
+
   /** Resolves when all replicas of the topic's first partition are in sync. */
   async whenInSync(topic: string, count = this.nodes.length): Promise<void> {
     await this.#until(`${topic} to be in sync`, async () => {

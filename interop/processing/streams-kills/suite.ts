@@ -125,7 +125,11 @@ async function play(
     if (fault === 'freeze') await victim?.frozenDuring(() => payFor(FREEZE_MS));
     else await victim?.killAndStart({ damagesStores: fault === 'kill and damage' });
     if (fault !== 'kill with a broker') continue;
-    await cluster.node(1 + randomInt(3)).kill9();
+    const nodeId = 1 + randomInt(3);
+    await cluster.node(nodeId).kill9();
+    // A broker of Kafka 3.9 that is back before it is fenced acts as the transaction coordinator that it was.
+    // It then writes the markers of a commit that no other replica has, which can commit part of a transaction.
+    if (cluster.kind === 'apache') await cluster.whenFenced(nodeId);
     await cluster.start();
   }
   for (const version of [LEDGER_VERSIONS - 1, 0]) {
