@@ -9,7 +9,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { eventually } from '@odradek/world/testing';
 import { clientOf, SHARED_TOPIC, type Site } from './site.ts';
-import { call, type Life, patience, readUntil } from './steps.ts';
+import { call, createTopic, deleteTopic, type Life, patience, readUntil } from './steps.ts';
 
 /** Enough to fill the registry's cache of 2,000 schemas in the first hour. */
 const VERSION_COUNT = 5;
@@ -53,7 +53,7 @@ async function readInShareGroup(site: Site, name: string, turn: number): Promise
     const changes = [{ name: 'share.auto.offset.reset', operation, value: 'earliest' }];
     return admin.alterConfigs([{ type: 'group', name: groupId, changes }]);
   };
-  await admin.createTopics([{ name }]);
+  await createTopic(admin, { name });
   await configure('set');
   await client
     .producer()
@@ -62,7 +62,7 @@ async function readInShareGroup(site: Site, name: string, turn: number): Promise
     await using consumer = client.shareConsumer({ groupId, topics: name });
     await readUntil(consumer, name);
   }
-  await admin.deleteTopics([name]);
+  await deleteTopic(admin, name);
   if (groupId !== name) return;
   await admin.deleteGroups([groupId]);
   await configure('delete');
@@ -85,14 +85,14 @@ async function writeInTransactions(site: Site, name: string, turn: number): Prom
 async function useTopic(site: Site, name: string): Promise<void> {
   await using client = clientOf(site, name);
   const admin = client.admin();
-  await admin.createTopics([{ name, partitions: 2, configs: { 'cleanup.policy': 'compact' } }]);
+  await createTopic(admin, { name, partitions: 2, configs: { 'cleanup.policy': 'compact' } });
   await client.producer().send({ topic: name, key: name, value: name });
   {
     const options = { groupId: 'lasting-topics', autoOffsetReset: 'earliest' } as const;
     await using consumer = client.consumer({ ...options, topics: name });
     await readUntil(consumer, name);
   }
-  await admin.deleteTopics([name]);
+  await deleteTopic(admin, name);
 }
 
 /** Each port gets a connection that ends in the middle of a request. */
@@ -129,7 +129,7 @@ async function runConnectors(site: Site, name: string): Promise<void> {
   );
   const common = { 'value.converter': 'StringConverter' };
   writeFileSync(input, `${name}\n`);
-  await client.admin().createTopics([{ name }]);
+  await createTopic(client.admin(), { name });
   await call('PUT', `${source}/config`, {
     ...common,
     'connector.class': 'FileStreamSource',
@@ -149,7 +149,7 @@ async function runConnectors(site: Site, name: string): Promise<void> {
     await eventually(() => call('DELETE', `${connector}/offsets`), patience);
     await call('DELETE', `${connector}`);
   }
-  await client.admin().deleteTopics([name]);
+  await deleteTopic(client.admin(), name);
   for (const file of [input, output]) rmSync(file);
 }
 

@@ -9,7 +9,7 @@ import { eventually } from '@odradek/world/testing';
 import { scripts } from '../../harness/brokers/nodes.ts';
 import { runOrThrow } from '../../harness/programs/command.ts';
 import { clientOf, SHARED_TOPIC, type Site, STEADY_TOPIC } from './site.ts';
-import { call, type Life, patience, readUntil } from './steps.ts';
+import { call, createTopic, deleteTopic, type Life, patience, readUntil } from './steps.ts';
 
 /** Each starts processes, and so runs less often than the other lives. */
 export const serviceLives: Readonly<Record<string, Life>> = {
@@ -39,7 +39,7 @@ async function useView(site: Site, name: string): Promise<void> {
   await using client = clientOf(site, name);
   const sql = new SqlClient({ url: site.urls.sql });
   const view = name.replace('-', '_');
-  await client.admin().createTopics([{ name }]);
+  await createTopic(client.admin(), { name });
   await client.producer().send({ topic: name, value: '{"item":"spool","amount":2}' });
   const query = `SELECT item, sum(amount)::int AS total FROM "${name}" GROUP BY item`;
   const expected = [{ item: 'spool', total: 2 }];
@@ -55,13 +55,13 @@ async function useView(site: Site, name: string): Promise<void> {
     break;
   }
   await sql.execute(`DROP MATERIALIZED VIEW ${view}`);
-  await client.admin().deleteTopics([name]);
+  await deleteTopic(client.admin(), name);
 }
 
 async function useGateway(site: Site, name: string): Promise<void> {
   await using client = clientOf(site, name);
   const { gateway } = site.urls;
-  await client.admin().createTopics([{ name }]);
+  await createTopic(client.admin(), { name });
   await call('POST', `${gateway}/topics/${name}`, { records: [{ value: name }] });
   const hasRecord = new RegExp(`"value":"${name}"`);
   await eventually(async () => {
@@ -83,14 +83,14 @@ async function useGateway(site: Site, name: string): Promise<void> {
     patience,
   );
   await call('DELETE', consumer);
-  await client.admin().deleteTopics([name]);
+  await deleteTopic(client.admin(), name);
 }
 
 async function keepTable(site: Site, name: string): Promise<void> {
   await using client = clientOf(site, name);
   const warehouse = join(site.folder, name);
   const connector = `${site.urls.connect}/connectors/${name}`;
-  await client.admin().createTopics([{ name }]);
+  await createTopic(client.admin(), { name });
   await client.producer().send({ topic: name, value: '{"item":"spool"}' });
   await call('PUT', `${connector}/config`, {
     'connector.class': 'org.apache.iceberg.connect.IcebergSinkConnector',
@@ -100,7 +100,7 @@ async function keepTable(site: Site, name: string): Promise<void> {
   });
   await eventually(() => assert.ok(hasCommittedRow(warehouse), 'the table has no row'), patience);
   await call('DELETE', connector);
-  await client.admin().deleteTopics([name]);
+  await deleteTopic(client.admin(), name);
   rmSync(warehouse, { recursive: true, maxRetries: 3 });
 }
 
@@ -141,13 +141,13 @@ async function runJobs(site: Site, name: string, turn: number): Promise<void> {
 async function copyByLink(site: Site, name: string): Promise<void> {
   await using source = clientOf({ bootstrap: site.linkSource }, name);
   await using client = clientOf(site, name);
-  await source.admin().createTopics([{ name }]);
+  await createTopic(source.admin(), { name });
   await source.producer().send({ topic: name, value: name });
   await odradek(site, 'links', 'create', name, '--from', site.linkSource, '--topics', name);
   await odradek(site, 'links', 'promote', name);
   await odradek(site, 'links', 'delete', name);
   await readFromStart(site, name);
-  for (const each of [client, source]) await each.admin().deleteTopics([name]);
+  for (const each of [client, source]) await deleteTopic(each.admin(), name);
 }
 
 async function readFromTier(site: Site, name: string): Promise<void> {
@@ -158,7 +158,7 @@ async function readFromTier(site: Site, name: string): Promise<void> {
     'local.retention.ms': '1',
     'segment.ms': '1000',
   };
-  await client.admin().createTopics([{ name, configs }]);
+  await createTopic(client.admin(), { name, configs });
   const producer = client.producer();
   await producer.send({ topic: name, value: name });
   await eventually(
@@ -171,7 +171,7 @@ async function readFromTier(site: Site, name: string): Promise<void> {
     { ...patience, pauseMs: 1000 },
   );
   await readFromStart(site, name);
-  await client.admin().deleteTopics([name]);
+  await deleteTopic(client.admin(), name);
 }
 
 /** The topics of other lives may be deleted while they are copied. */

@@ -1,5 +1,6 @@
 /** Steps that several lives share. */
 import assert from 'node:assert/strict';
+import { type Admin, isBrokerError, type NewTopic } from '@odradek/client';
 import { sendHttp } from '@odradek/world/node/http';
 import { eventually } from '@odradek/world/testing';
 import type { Site } from './site.ts';
@@ -11,6 +12,23 @@ export const patience: { readonly timeoutMs: number; readonly pauseMs: number } 
   timeoutMs: STEP_MS_MAX,
   pauseMs: 200,
 };
+
+/**
+ * If the controller changes, as it may on a busy machine, a broker forwards a request again. The new
+ * controller then reports that the topic exists. No other life uses that name, so that counts as success.
+ */
+export async function createTopic(admin: Admin, topic: NewTopic): Promise<void> {
+  await admin.createTopics([topic]).catch((error: unknown) => {
+    if (!isBrokerError(error, 'TOPIC_ALREADY_EXISTS')) throw error;
+  });
+}
+
+/** Likewise accepts that a repeated request finds its work done. */
+export async function deleteTopic(admin: Admin, name: string): Promise<void> {
+  await admin.deleteTopics([name]).catch((error: unknown) => {
+    if (!isBrokerError(error, 'UNKNOWN_TOPIC_OR_PARTITION')) throw error;
+  });
+}
 
 export async function readUntil(
   records: AsyncIterable<{ readonly value: Buffer | null }> & { close(): Promise<void> },
