@@ -72,8 +72,7 @@ async function describeTopics(
       admin.describeTopics(topics, { ...options, broker: id, timeoutMs: EACH_BROKER_TIMEOUT_MS }),
     );
     return Promise.any(answers).catch(() => {
-      options.signal?.throwIfAborted();
-      throw error;
+      throw options.signal?.aborted ? options.signal.reason : error;
     });
   }
 }
