@@ -118,18 +118,25 @@ export class Jobs {
     return this.#client.close();
   }
 
+  /** Each partition is read to its own end: other groups write to the other partitions meanwhile. */
   async #readAll(topic: string): Promise<ConsumerRecord[]> {
     const [described] = await this.admin.describeTopics([topic]);
     const partitions = (described?.partitions ?? []).map(({ partition }) => ({ topic, partition }));
     const ends = await this.admin.listOffsets(
       partitions.map((each) => ({ ...each, timestamp: SpecialTime.latest })),
     );
-    const count = ends.reduce((sum, { offset }) => sum + offset, 0);
+    const unread = new Map(
+      ends.filter(({ offset }) => offset > 0).map(({ partition, offset }) => [partition, offset]),
+    );
     const records: ConsumerRecord[] = [];
-    if (count === 0) return records;
+    if (unread.size === 0) return records;
     await using consumer = this.#client.consumer({ autoOffsetReset: 'earliest' });
     await consumer.assign(partitions);
-    for await (const record of consumer) if (records.push(record) === count) break;
+    for await (const record of consumer) {
+      records.push(record);
+      if (record.offset + 1 === unread.get(record.partition)) unread.delete(record.partition);
+      if (unread.size === 0) break;
+    }
     return records;
   }
 }
