@@ -1,10 +1,13 @@
 /** The releases whose data is in `vectors/released`, and what each was the first to have. */
 
 /** Oldest first. */
-export const RELEASES: readonly string[] = ['ffe6ecd', '7b9a5e5', 'a665bdf5', 'e9fffa2b'];
-
-/** Is replaced by the commit of that release, once it has one. */
-const NEXT_RELEASE = 'next';
+export const RELEASES: readonly string[] = [
+  'ffe6ecd',
+  '7b9a5e5',
+  'a665bdf5',
+  'e9fffa2b',
+  'a6664fa2',
+];
 
 const since = {
   /** Several processes, the registry, Connect and Streams. Before, there was only the broker. */
@@ -16,12 +19,12 @@ const since = {
   iceberg: 'e9fffa2b',
   gateway: 'e9fffa2b',
   /** Delayed delivery and job queues. */
-  delays: NEXT_RELEASE,
-  idempotencyKeys: NEXT_RELEASE,
-  standbySites: NEXT_RELEASE,
+  delays: 'a6664fa2',
+  idempotencyKeys: 'a6664fa2',
+  standbySites: 'a6664fa2',
 } as const;
 
 export function has(release: string, part: keyof typeof since): boolean {
   if (!RELEASES.includes(release)) throw new Error(`add ${release} to RELEASES in releases.ts`);
-  return RELEASES.indexOf(release) >= [...RELEASES, NEXT_RELEASE].indexOf(since[part]);
+  return RELEASES.indexOf(release) >= RELEASES.indexOf(since[part]);
 }

@@ -14,7 +14,7 @@ export const releasedOffsetChecks: Checks<SqlServer> = {
     // A new server gives the table the same id as in the recording, but has other positions in its log.
     await using server = await startSqlServer(kind);
     await checkRelease('a665bdf5', server);
-    for (const release of ['e9fffa2b']) {
+    for (const release of ['e9fffa2b', 'a6664fa2']) {
       await server.sql(`DROP TABLE IF EXISTS ${TABLE}`);
       // Only PostgreSQL's tables have ids, and the other servers take long to start.
       await using another = kind === 'postgresql' ? await startSqlServer(kind) : undefined;

@@ -1,4 +1,4 @@
-/** Against what the releases 0.3.0 and 0.4.0 have stored and decided: see `vectors/README.md`. */
+/** Against what the releases since 0.3.0 have stored and decided: see `vectors/README.md`. */
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -24,7 +24,7 @@ const VERSION_TOPIC = 'app-odradek-version-changelog';
 const library = { ...streams, ...subtopologies, ...manifests, ...testing };
 const recording = recordingOf('a665bdf5');
 /** The releases that store the typed form, in the field `format2`. */
-const typed = ['e9fffa2b'].map(recordingOf);
+const typed = ['e9fffa2b', 'a6664fa2'].map(recordingOf);
 const typedManifests = typed.flatMap((each) => each.manifests);
 const cases = recording.refusals.map((refused, seed) => ({
   seed,
