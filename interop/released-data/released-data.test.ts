@@ -1,6 +1,6 @@
 /** What each release has stored (`record.ts`) opens whole, and work continues where it stopped. */
 import assert from 'node:assert/strict';
-import { appendFileSync, readFileSync } from 'node:fs';
+import { appendFileSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import test from 'node:test';
 import { startBroker } from '@odradek/broker';
@@ -18,6 +18,18 @@ import { has, RELEASES } from './releases.ts';
 import { Site } from './site.ts';
 
 const HISTORY = ['1914=Odradek', '1917=Odradek', '1919=Odradek'];
+
+// These have recorders of their own, which are easy to forget, and their tests are elsewhere.
+test('the releases have their recordings of Streams and of change capture', () => {
+  const files = readdirSync(join(import.meta.dirname, '../../vectors/released'));
+  for (const [suffix, part] of [
+    ['-streams.json.gz', 'tier'],
+    ['-capture.json', 'changeCapture'],
+  ] as const) {
+    const expected = RELEASES.filter((each) => has(each, part)).map((each) => each + suffix);
+    assert.deepEqual(files.filter((file) => file.endsWith(suffix)).sort(), expected.sort());
+  }
+});
 
 for (const release of RELEASES) {
   test(`the data of release ${release}`, async (t) => {

@@ -14,6 +14,7 @@ const since = {
   platform: '7b9a5e5',
   /** With it came backups and the manifest of Streams. */
   tier: 'a665bdf5',
+  changeCapture: 'a665bdf5',
   views: 'e9fffa2b',
   links: 'e9fffa2b',
   iceberg: 'e9fffa2b',

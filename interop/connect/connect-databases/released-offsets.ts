@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { testSource } from '@odradek/connect/testing';
+import { has, RELEASES } from '../../released-data/releases.ts';
 import { captureHistory, MASK, type Offsets, TABLE } from './capture-history.ts';
 import { crash, next, qualified, restart, showsProblem, sourcePluginOf } from './capture-scenes.ts';
 import type { Checks } from './checks.ts';
@@ -13,8 +14,9 @@ export const releasedOffsetChecks: Checks<SqlServer> = {
   async 'the offsets of releases keep their snapshots, masks and former names'({ kind }) {
     // A new server gives the table the same id as in the recording, but has other positions in its log.
     await using server = await startSqlServer(kind);
-    await checkRelease('a665bdf5', server);
-    for (const release of ['e9fffa2b', 'a6664fa2']) {
+    const [first, ...later] = RELEASES.filter((each) => has(each, 'changeCapture'));
+    await checkRelease(first ?? assert.fail(), server);
+    for (const release of later) {
       await server.sql(`DROP TABLE IF EXISTS ${TABLE}`);
       // Only PostgreSQL's tables have ids, and the other servers take long to start.
       await using another = kind === 'postgresql' ? await startSqlServer(kind) : undefined;

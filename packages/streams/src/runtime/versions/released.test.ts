@@ -1,6 +1,6 @@
 /** Against what the releases since 0.3.0 have stored and decided: see `vectors/README.md`. */
 import assert from 'node:assert/strict';
-import { readFileSync } from 'node:fs';
+import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
@@ -20,11 +20,15 @@ interface Recording {
   readonly refusals: readonly (readonly (readonly [name: string, outcome: string])[])[];
 }
 
+const RECORDINGS = join(import.meta.dirname, '../../../../../vectors/released');
+const FIRST_RECORDING = 'a665bdf5-streams.json.gz';
 const VERSION_TOPIC = 'app-odradek-version-changelog';
 const library = { ...streams, ...subtopologies, ...manifests, ...testing };
-const recording = recordingOf('a665bdf5');
-/** The releases that store the typed form, in the field `format2`. */
-const typed = ['e9fffa2b', 'a6664fa2'].map(recordingOf);
+const recording = readRecording(FIRST_RECORDING);
+/** All later releases store the typed form, in the field `format2`. */
+const typed = readdirSync(RECORDINGS)
+  .filter((file) => file.endsWith('-streams.json.gz') && file !== FIRST_RECORDING)
+  .map(readRecording);
 const typedManifests = typed.flatMap((each) => each.manifests);
 const cases = recording.refusals.map((refused, seed) => ({
   seed,
@@ -33,12 +37,8 @@ const cases = recording.refusals.map((refused, seed) => ({
 }));
 const strict = { acceptedLosses: [], onDeletedChangelog: 'fail' } as const;
 
-function recordingOf(commit: string): Recording {
-  const path = join(
-    import.meta.dirname,
-    `../../../../../vectors/released/${commit}-streams.json.gz`,
-  );
-  return JSON.parse(gunzipSync(readFileSync(path)).toString());
+function readRecording(file: string): Recording {
+  return JSON.parse(gunzipSync(readFileSync(join(RECORDINGS, file))).toString());
 }
 
 const asJson = (value: unknown): unknown => JSON.parse(JSON.stringify(value));
