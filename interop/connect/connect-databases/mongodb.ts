@@ -19,6 +19,7 @@ import { fromCondaForge, startProcess } from '../../harness/programs/servers.ts'
 import type { Score } from '../../harness/suite.ts';
 import type { Checks } from './checks.ts';
 import { checkMongodbContracts } from './contract-mongodb.ts';
+import { survivesEarlyCrash } from './early-crash.ts';
 import { example, fields, openSink, openSource } from './examples.ts';
 
 export async function checkMongodb(score: Score): Promise<void> {
@@ -49,6 +50,10 @@ export async function checkMongodb(score: Score): Promise<void> {
   await score.check('mongodb: a replaced collection and a changed scope show', () =>
     checkReplacement(client, port),
   );
+  for (const mode of ['latest', 'copy_existing'])
+    await score.check(`mongodb: a crash just after a start with ${mode} loses no delete`, () =>
+      checkEarlyCrash(client, port, mode),
+    );
   await score.check('mongodb: the sink replaces, deletes and rejects', async () => {
     await using sink = await openSink({
       ...example('mongodb', 1, port),
@@ -230,4 +235,21 @@ async function checkReplacement(client: MongoClient, port: number): Promise<void
   source.commit();
   await source.restart({ collection: 'other' });
   await shows(/the setting collection has changed/);
+}
+
+async function checkEarlyCrash(client: MongoClient, port: number, mode: string): Promise<void> {
+  const collection = client.db('early').collection(mode);
+  await collection.insertOne({ isFirst: true });
+  await survivesEarlyCrash({
+    config: {
+      ...example('mongodb', 0, port),
+      database: 'early',
+      collection: mode,
+      'startup.mode': mode,
+    },
+    topic: `early.${mode}`,
+    add: () => collection.insertOne({}),
+    whileDown: () => collection.deleteOne({ isFirst: true }),
+    expected: /"operationType":"delete"/,
+  });
 }

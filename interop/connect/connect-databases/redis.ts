@@ -6,6 +6,7 @@ import { freePort } from '../../harness/programs/ports.ts';
 import { installed, startProcess } from '../../harness/programs/servers.ts';
 import type { Score } from '../../harness/suite.ts';
 import { checkRedisContracts } from './contract-redis.ts';
+import { survivesEarlyCrash } from './early-crash.ts';
 import { example, fields, openSink, openSource } from './examples.ts';
 
 export async function checkRedis(score: Score): Promise<void> {
@@ -26,6 +27,19 @@ export async function checkRedis(score: Score): Promise<void> {
   );
   await score.check('redis: the stream of another database is read from its start', () =>
     checkMoved(cli, port),
+  );
+  await score.check('redis: a crash just after a start at `$` loses no entry', () =>
+    survivesEarlyCrash({
+      config: {
+        ...example('redis', 0, port),
+        'redis.stream.name': 'early',
+        'redis.stream.offset': '$',
+      },
+      topic: 'redis.clicks',
+      add: () => cli('XADD', 'early', '*', 'worker', 'up'),
+      whileDown: () => cli('XADD', 'early', '*', 'worker', 'down'),
+      expected: /"down"/,
+    }),
   );
   await score.check('redis: the source resumes after a killed server', async () => {
     await using source = await openSource(example('redis', 0, port));

@@ -10,6 +10,7 @@ import { snapshotChecks } from './capture-snapshots.ts';
 import { checkSqlContracts } from './contract-sql.ts';
 import { checkCopiedHistories, checkMigrations } from './copied-histories.ts';
 import { compareWithDebezium } from './debezium.ts';
+import { earlyCrashChecks } from './early-crash.ts';
 import { checkHistories } from './histories.ts';
 import { jdbcChecks } from './jdbc.ts';
 import { keyChecks } from './jdbc-keys.ts';
@@ -71,6 +72,7 @@ async function checkSql(kind: SqlKind, score: Score): Promise<void> {
   await using server = await startSqlServer(kind);
   const checks = {
     ...captureChecksOf(kind),
+    ...earlyCrashChecks,
     ...jdbcChecks,
     ...keyChecks,
     ...keyTypeChecks,

@@ -95,7 +95,10 @@ export interface SourceTask<Config> extends ConnectorContext<Config> {
   offsetOf(partition: Position): Promise<Position | undefined>;
   /** The stored offsets of all partitions, for a source that keeps state in partitions of its own. */
   storedOffsets(): Promise<readonly { readonly partition: Position; readonly offset: Position }[]>;
-  /** Moves an offset without a record. It is stored after the records that were yielded before. */
+  /**
+   * Moves an offset without a record. It is stored after the records that were yielded before. If `offsetOf`
+   * has found none for the partition, a worker stores it at once, before it writes any later record.
+   */
   advance(partition: Position, offset: Position): void;
   /** Stores the offsets so far, without waiting for the next commit. Only on a worker. */
   storeOffsets?(): Promise<void>;

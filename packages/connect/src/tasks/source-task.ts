@@ -13,7 +13,7 @@ import { sourceSettings } from '../config/connector-settings.ts';
 import { DataError, SchemaRefusedError } from '../data/errors.ts';
 import type { Position, SourceRecord } from '../data/record.ts';
 import type { SourceConnector, SourceTransaction } from '../plugin/connector.ts';
-import { Positions } from '../plugin/positions.ts';
+import { Positions, partitionKey } from '../plugin/positions.ts';
 import { parseConfig } from '../plugin/settings.ts';
 import type { SourceOffsets } from '../storage/source-offsets.ts';
 import { Serial, untilAborted } from '../waiting.ts';
@@ -113,6 +113,8 @@ class SourceLoop {
   readonly #sent = new Positions();
   /** Offsets without records. They count once the batch before them is sent. */
   readonly #advanced = new Positions();
+  /** The keys of the source partitions for which the source has found no stored offset, until one is stored. */
+  readonly #newPartitions = new Set<string>();
   /** Tell the source of its written records, when their transaction is committed. */
   readonly #announcements: ((outcome: Outcome) => void)[] = [];
   /** Apart, so that many records do not push out the offsets. */
@@ -195,13 +197,25 @@ class SourceLoop {
       onRefused: (listener) => void this.#onRefused.push(listener),
       onSchemaRefused: (listener) => void this.#onSchemaRefused.push(listener),
       onUsedTopic: (listener) => void this.#onUsedTopic.push(listener),
-      offsetOf: (partition) => offsets.get(partition),
+      offsetOf: async (partition) => {
+        const offset = await offsets.get(partition);
+        if (offset === undefined) this.#newPartitions.add(partitionKey(partition));
+        return offset;
+      },
       storedOffsets: () => offsets.list(),
-      advance: (partition, offset) => this.#advanced.set(partition, offset),
+      advance: (partition, offset) => {
+        this.#advanced.set(partition, offset);
+        // A source that begins at the end of a log would begin later after a crash, and skip what is between.
+        if (this.#takeNew(partition) && transaction === undefined) void this.#commit();
+      },
       storeOffsets: this.#transactionOfConnector().commit,
       onWritten: (listener) => void this.#onWritten.push(listener),
       onCommitted: (listener) => void this.#onCommitted.push(listener),
     });
+  }
+
+  #takeNew(partition: Position): boolean {
+    return this.#newPartitions.size > 0 && this.#newPartitions.delete(partitionKey(partition));
   }
 
   #transactionOfConnector(): SourceTransaction {
@@ -371,6 +385,7 @@ class SourceLoop {
       if (this.#isInTransaction) await this.#producer.commitTransaction();
       this.#isInTransaction = false;
       await offsets.committed(reached);
+      for (const { partition } of reached) this.#takeNew(partition);
       for (const announce of this.#announcements.splice(0)) announce(outcome);
       if (reached.length === 0 || this.#onCommitted.length === 0) return;
       const tell = (): void => {

@@ -116,6 +116,8 @@ async function* snapshot(
       task.setProblem(snapshotNeeded(events.table), undefined);
       records.push(...preface);
       for await (const { rows } of batches) {
+        // The position is stored before the first row, so that a crash cannot skip that row's deletion.
+        if (latest === undefined) yield { records: [], offset: unfinished };
         yield* flush();
         for (const row of rows) {
           latest = { ...source, snapshot: mark };

@@ -37,9 +37,13 @@ export async function* changes(
     time: await nextTime(mongo),
     copying: config['startup.mode'] === 'copy_existing',
   };
-  if (copying)
+  if (copying) {
+    const unfinished = { ...start, copying };
+    // The time is stored before the first document, so that a crash cannot skip that document's deletion.
+    yield { events: [], offset: unfinished };
     for await (const events of existing(mongo, config, stages))
-      yield { events: events.map(bytesOf), offset: { ...start, copying } };
+      yield { events: events.map(bytesOf), offset: unfinished };
+  }
   let offset: Position = start;
   yield { events: [], offset };
   const watched = config.collection === null ? database : database.collection(config.collection);
