@@ -50,10 +50,6 @@ export async function checkMongodb(score: Score): Promise<void> {
   await score.check('mongodb: a replaced collection and a changed scope show', () =>
     checkReplacement(client, port),
   );
-  for (const mode of ['latest', 'copy_existing'])
-    await score.check(`mongodb: a crash just after a start with ${mode} loses no delete`, () =>
-      checkEarlyCrash(client, port, mode),
-    );
   await score.check('mongodb: the sink replaces, deletes and rejects', async () => {
     await using sink = await openSink({
       ...example('mongodb', 1, port),
@@ -122,6 +118,12 @@ const edgeValues = (mode: string) => ({
 });
 
 const moreChecks: Checks<{ client: MongoClient; port: number }> = {
+  'a crash just after a start at the latest change loses no delete': ({ client, port }) =>
+    checkEarlyCrash(client, port, 'latest'),
+
+  'a crash just after the first copy loses no delete': ({ client, port }) =>
+    checkEarlyCrash(client, port, 'copy_existing'),
+
   async 'the sink keeps a value that an update has left out'({ client, port }) {
     await using sink = await openSink({ ...example('mongodb', 1, port), collection: 'notes' });
     await sink.write([

@@ -29,17 +29,7 @@ export async function checkRedis(score: Score): Promise<void> {
     checkMoved(cli, port),
   );
   await score.check('redis: a crash just after a start at `$` loses no entry', () =>
-    survivesEarlyCrash({
-      config: {
-        ...example('redis', 0, port),
-        'redis.stream.name': 'early',
-        'redis.stream.offset': '$',
-      },
-      topic: 'redis.clicks',
-      add: () => cli('XADD', 'early', '*', 'worker', 'up'),
-      whileDown: () => cli('XADD', 'early', '*', 'worker', 'down'),
-      expected: /"down"/,
-    }),
+    checkEarlyCrash(cli, port),
   );
   await score.check('redis: the source resumes after a killed server', async () => {
     await using source = await openSource(example('redis', 0, port));
@@ -142,4 +132,21 @@ async function checkSink(
   assert.equal(sink.problems.size, 0);
   await sink.write([{ topic: 'notes', value: { note: '__debezium_unavailable_value' } }]);
   assert.match([...sink.problems.values()].join(), /REPLICA IDENTITY FULL/);
+}
+
+function checkEarlyCrash(
+  cli: (...words: string[]) => Promise<string>,
+  port: number,
+): Promise<void> {
+  return survivesEarlyCrash({
+    config: {
+      ...example('redis', 0, port),
+      'redis.stream.name': 'early',
+      'redis.stream.offset': '$',
+    },
+    topic: 'redis.clicks',
+    add: () => cli('XADD', 'early', '*', 'worker', 'up'),
+    whileDown: () => cli('XADD', 'early', '*', 'worker', 'down'),
+    expected: /"down"/,
+  });
 }
