@@ -68,6 +68,8 @@ export function asKafkaJSError(thrown: unknown): Error {
   if (error instanceof TimeoutError) {
     if (error.cause === undefined) return new KafkaJSRequestTimeoutError(error);
     const last = asKafkaJSError(error.cause);
+    // A step of the call has had retries of its own. A second wrapper would hide what has failed.
+    if (last instanceof KafkaJSNumberOfRetriesExceeded) return last;
     return new KafkaJSNumberOfRetriesExceeded(last, { retryCount: 0, retryTime: 0 });
   }
   if (error instanceof AuthenticationError) return new KafkaJSSASLAuthenticationError(error);
