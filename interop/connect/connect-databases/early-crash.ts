@@ -5,9 +5,9 @@ import { Client } from '@odradek/client';
 import type { Properties } from '@odradek/connect';
 import { askWorker } from '@odradek/connect/remote';
 import { eventually } from '@odradek/world/testing';
-import { qualified } from './capture-scenes.ts';
+import { next, qualified, restart } from './capture-scenes.ts';
 import type { Checks } from './checks.ts';
-import { captureOf } from './examples.ts';
+import { captureOf, openSource } from './examples.ts';
 import type { SqlServer } from './sql-servers.ts';
 import { startDatabaseWorker } from './workers.ts';
 
@@ -74,4 +74,14 @@ export const earlyCrashChecks: Checks<SqlServer> = {
     checkCapture(server, 'initial'),
   'a crash just after a start without a snapshot loses no change': (server) =>
     checkCapture(server, 'no_data'),
+
+  async 'a crash after the first row of the first snapshot loses no delete'(server) {
+    await server.sql('CREATE TABLE early_row (id int PRIMARY KEY)');
+    await server.sql('INSERT INTO early_row VALUES (1), (2)');
+    await using source = await openSource(captureOf(server, 'early_row'));
+    assert.deepEqual(await next(source, 1), ['r 1']);
+    await server.sql('DELETE FROM early_row WHERE id = 1');
+    await restart(server, source);
+    assert.deepEqual(await next(source, 2), ['r 2', 'd 1']);
+  },
 };

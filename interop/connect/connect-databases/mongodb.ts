@@ -124,6 +124,18 @@ const moreChecks: Checks<{ client: MongoClient; port: number }> = {
   'a crash just after the first copy loses no delete': ({ client, port }) =>
     checkEarlyCrash(client, port, 'copy_existing'),
 
+  async 'a crash after the first document of the first copy loses no delete'({ client, port }) {
+    const scope = { database: 'early', collection: 'document' };
+    const collection = client.db(scope.database).collection(scope.collection);
+    await collection.insertMany([{ n: 1 }, { n: 2 }]);
+    await using source = await openSource({ ...example('mongodb', 0, port), ...scope });
+    await source.take(1);
+    await collection.deleteOne({ n: 1 });
+    source.commit();
+    await source.restart();
+    assert.deepEqual(fields(await source.take(2), 'operationType'), ['insert', 'delete']);
+  },
+
   async 'the sink keeps a value that an update has left out'({ client, port }) {
     await using sink = await openSink({ ...example('mongodb', 1, port), collection: 'notes' });
     await sink.write([

@@ -77,6 +77,26 @@ export const renameChecks: Checks<SqlServer> = {
     await scene.expect('r 1', 'r 2', 'r 2', 'r 2');
   },
 
+  async 'a connector under a new name says what it misses, also if it restarts before its first event'(
+    server,
+  ) {
+    await using scene = await openScene(server, 'renamed_idle');
+    const ask = (line: string) => askWorker<{ offsets: unknown[] }>(scene.worker.url, line);
+    await scene.worker.delete('first');
+    const slot = server.kind === 'postgresql' && { 'slot.name': 'renamed_idle_2' };
+    await scene.worker.put('second', { ...scene.config, ...slot, 'snapshot.mode': 'no_data' });
+    await eventually(async () =>
+      assert.notDeepEqual((await ask('GET /connectors/second/offsets')).offsets, []),
+    );
+    await ask('PUT /connectors/second/stop');
+    await eventually(() => assert.deepEqual(scene.worker.status('second')?.tasks, []));
+    await ask('PUT /connectors/second/resume');
+    await eventually(async () => {
+      await server.sql('UPDATE renamed_idle SET id = id + 2');
+      assert.match(scene.traceOf('second'), /had records already.*changes in between/);
+    });
+  },
+
   async "the manual's steps rename a connector without a gap or a repeat"(server) {
     await using scene = await openScene(server, 'moved_on');
     const ask = (line: string, body?: unknown) => askWorker(scene.worker.url, line, { body });

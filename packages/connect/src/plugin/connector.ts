@@ -86,6 +86,8 @@ export interface Leftover {
   readonly mayBeShared?: boolean;
 }
 
+export type UsedTopicListener = (topic: string, first: SourceRecord) => void;
+
 export interface SourceTask<Config> extends ConnectorContext<Config> {
   /** Under `connect try`: the source must change nothing in the other system. */
   readonly isTrial: boolean;
@@ -97,7 +99,8 @@ export interface SourceTask<Config> extends ConnectorContext<Config> {
   storedOffsets(): Promise<readonly { readonly partition: Position; readonly offset: Position }[]>;
   /**
    * Moves an offset without a record. It is stored after the records that were yielded before. If `offsetOf`
-   * has found none for the partition, a worker stores it at once, before it writes any later record.
+   * has found none for the partition, a worker stores it at once, before it writes any later record,
+   * unless the connector commits its own transactions.
    */
   advance(partition: Position, offset: Position): void;
   /** Stores the offsets so far, without waiting for the next commit. Only on a worker. */
@@ -121,7 +124,12 @@ export interface SourceTask<Config> extends ConnectorContext<Config> {
     listener: (records: readonly SourceRecord[], error: SchemaRefusedError) => boolean,
   ): void;
   /** Called before this run's first record for a topic, if that has had records before. Only on a worker. */
-  onUsedTopic?(listener: (topic: string, first: SourceRecord) => void): void;
+  onUsedTopic?(listener: UsedTopicListener): void;
+  /**
+   * Like `onUsedTopic`, but each topic is checked once over all runs of a connector with one task. A run
+   * without offsets begins the check, and later runs continue it, if it was begun. Only on a worker.
+   */
+  watchTopics?(step: 'begin' | 'continue', listener: UsedTopicListener): Promise<void>;
   /** Called when an offset is stored, so that the other system may forget what is before it. */
   onCommitted(listener: (partition: Position, offset: Position) => void): void;
   /** Only with `transaction.boundary=connector`, on a worker with exactly-once support. */

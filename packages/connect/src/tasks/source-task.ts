@@ -25,7 +25,8 @@ import { withKeyAdvice, withSizeAdvice } from './refusal-advice.ts';
 import { demandLease } from './site-lease.ts';
 import { Outgoing, type Stage, type StageName, sourceStages } from './stages.ts';
 import type { TaskParts } from './task.ts';
-import { createTopic, hasRecords } from './topic-creation.ts';
+import { createTopic } from './topic-creation.ts';
+import { UsedTopics } from './used-topics.ts';
 
 interface SourceParts extends TaskParts {
   readonly offsets: SourceOffsets;
@@ -97,7 +98,7 @@ export async function runSource(connector: SourceConnector, parts: SourceParts):
 class SourceLoop {
   readonly #parts: SourceParts;
   readonly #producer: Producer;
-  readonly #admin: Admin;
+  readonly #usedTopics: UsedTopics;
   readonly #pipeline: Pipeline<Outgoing>;
   readonly #keys: KeyPartitions;
   readonly #serial = new Serial();
@@ -108,7 +109,6 @@ class SourceLoop {
   readonly #onRefused: ((record: SourceRecord, error: unknown) => boolean)[] = [];
   /** Unlike `#onRefused`, these need no result of each send. */
   readonly #onSchemaRefused: SchemaListener[] = [];
-  readonly #onUsedTopic: ((topic: string, first: SourceRecord) => void)[] = [];
   /** The offsets of all that the producer has got. */
   readonly #sent = new Positions();
   /** Offsets without records. They count once the batch before them is sent. */
@@ -134,7 +134,7 @@ class SourceLoop {
     this.#keys = keys;
     this.#parts = parts;
     this.#producer = producer;
-    this.#admin = admin;
+    this.#usedTopics = new UsedTopics(parts, admin);
     this.#pipeline = new Pipeline(parts, stages, this.#skip);
     const held = () =>
       new Confirmations(parts.tenure, parts.setup.time.clock, (error) => this.#failed.abort(error));
@@ -196,7 +196,8 @@ class SourceLoop {
       reject: (origin, error) => this.#pipeline.skipOrThrow(origin, reading, error),
       onRefused: (listener) => void this.#onRefused.push(listener),
       onSchemaRefused: (listener) => void this.#onSchemaRefused.push(listener),
-      onUsedTopic: (listener) => void this.#onUsedTopic.push(listener),
+      onUsedTopic: (listener) => this.#usedTopics.listen(listener),
+      watchTopics: (step, listener) => this.#usedTopics.watch(step, listener),
       offsetOf: async (partition) => {
         const offset = await offsets.get(partition);
         if (offset === undefined) this.#newPartitions.add(partitionKey(partition));
@@ -271,8 +272,7 @@ class SourceLoop {
   }
 
   async #beginTopic({ topic, source }: Outgoing): Promise<void> {
-    if (this.#onUsedTopic.length > 0 && (await hasRecords(this.#admin, topic)))
-      for (const listener of this.#onUsedTopic) listener(topic, source);
+    await this.#usedTopics.check(topic, source);
     await createTopic(this.#parts, topic);
     this.#topics.add(topic);
   }

@@ -8,6 +8,7 @@ import type { OffsetChange } from '../storage/offset-store.ts';
 import { SourceOffsets } from '../storage/source-offsets.ts';
 import { forgetTopics, rememberTopics } from '../tasks/known-topics.ts';
 import { changeCopies } from '../tasks/offset-copies.ts';
+import { forgetCheckedTopics } from '../tasks/used-topics.ts';
 import { type Leader, storedConnector } from './leader.ts';
 import type { WorkerParts } from './parts.ts';
 
@@ -63,12 +64,14 @@ export async function changeOffsets(
       });
       await changeCopies(parts.offsets, name, offsets);
       if (changes === undefined) await forgetTopics(parts.offsets, name);
-    } else
+    } else {
       await withSource(parts, name, async (offsets) =>
         offsets.change(
           changes ?? (await offsets.list()).map(({ partition }) => ({ partition, offset: null })),
         ),
       );
+      if (changes === undefined) await forgetCheckedTopics(parts.offsets, name);
+    }
     return [];
   });
 }

@@ -67,7 +67,8 @@ async function* phases(
     (!isComplete && (mode === 'initial' || mode === 'when_needed'));
   const start = isDue || usable === undefined ? await unlessSilent(task, log.begin()) : usable;
   // The topics may be copies, which lack the last deletes that an earlier reader of the slot has confirmed.
-  if (stored === undefined && (isDue || log.followsEarlierReader !== true)) watchUsedTopics(task);
+  const isNew = stored === undefined && (isDue || log.followsEarlierReader !== true);
+  await watchUsedTopics(task, isNew ? 'begin' : 'continue');
   const isKnown = await unlessSilent(task, scope.load(stored ?? {}));
   const interrupted = usable !== undefined && !isComplete ? stored?.['snapshot_id'] : undefined;
   const id = String(interrupted ?? randomUUID());

@@ -170,10 +170,13 @@ export function reportLostChanges(task: CaptureTask, cause: string, tables: stri
   task.setProblem(logGap(), `a new snapshot was started, because ${cause}.${tables} ${effect}`);
 }
 
-/** For a connector without offsets, which may be an earlier one under a new name. */
-export function watchUsedTopics(task: CaptureTask): void {
+/** A connector that has begun without offsets may be an earlier one under a new name. */
+export async function watchUsedTopics(
+  task: CaptureTask,
+  step: 'begin' | 'continue',
+): Promise<void> {
   const missed = wantsRows(task) ? 'deletes' : 'changes';
-  task.onUsedTopic?.((topic, { value }) => {
+  await task.watchTopics?.(step, (topic, { value }) => {
     // Connectors may share the topics of heartbeats, transactions and schema changes.
     if (!isStruct(value) || !('op' in value)) return;
     task.setProblem(
