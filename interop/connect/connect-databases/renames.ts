@@ -81,12 +81,12 @@ export const renameChecks: Checks<SqlServer> = {
     server,
   ) {
     await using scene = await openScene(server, 'renamed_idle');
-    const ask = (line: string) => askWorker<{ offsets: unknown[] }>(scene.worker.url, line);
+    const ask = (line: string) => askWorker(scene.worker.url, line);
     await scene.worker.delete('first');
     const slot = server.kind === 'postgresql' && { 'slot.name': 'renamed_idle_2' };
     await scene.worker.put('second', { ...scene.config, ...slot, 'snapshot.mode': 'no_data' });
     await eventually(async () =>
-      assert.notDeepEqual((await ask('GET /connectors/second/offsets')).offsets, []),
+      assert.match(JSON.stringify(await ask('GET /connectors/second/offsets')), /"origin":/),
     );
     await ask('PUT /connectors/second/stop');
     await eventually(() => assert.deepEqual(scene.worker.status('second')?.tasks, []));

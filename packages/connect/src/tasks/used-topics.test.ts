@@ -72,7 +72,8 @@ async function follow(name: string, steps: readonly Step[]): Promise<void> {
   await untilNextRun(() => worker.put(name, { 'connector.class': 'Source' }));
   for (const [kind, suffix] of steps) {
     const topic = `${name}.${suffix}`;
-    const expected = checked?.has(topic) === false && withRecords.has(topic) ? [topic] : [];
+    const expected: string[] =
+      checked?.has(topic) === false && withRecords.has(topic) ? [topic] : [];
     if (kind === 'write') {
       const written = seen.written + 1;
       wanted.emit(name, topic);
