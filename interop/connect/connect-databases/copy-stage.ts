@@ -15,6 +15,8 @@ const workerProperties = {
   'offset.flush.interval.ms': '1000',
   'session.timeout.ms': '6000',
   'consumer.session.timeout.ms': '6000',
+  // With the default of 3 s, a short crash of the broker could outlast a sink's session.
+  'consumer.heartbeat.interval.ms': '1000',
   'scheduled.rebalance.max.delay.ms': '0',
   'task.restart.backoff.max.ms': '3000',
 };
