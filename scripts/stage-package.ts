@@ -205,7 +205,7 @@ function aboutTypes(exports: Exports, manifest: Manifest): object {
     types: main.types,
     typesVersions: { '*': Object.fromEntries(paths) },
     // They name `Buffer` and sockets. Who writes plain JavaScript needs none of them.
-    peerDependencies: { ...manifest.peerDependencies, '@types/node': '>=22' },
+    peerDependencies: { ...manifest.peerDependencies, '@types/node': '>=26' },
     peerDependenciesMeta: { ...manifest.peerDependenciesMeta, '@types/node': { optional: true } },
   };
 }

@@ -1,2 +1,3 @@
 module odradek/bench/floor
-go 1.26
+
+go 1.27.0

@@ -102,7 +102,7 @@ async function produceOrders(client: Client, count: number): Promise<void> {
     const payload = { id, customer: `customer ${id % 9973}`, total: id / 100, paid: id % 2 === 0 };
     return producer.send({ topic: 'orders', value: JSON.stringify({ schema, payload }) });
   };
-  for (let sent = 0; sent < count; )
+  for (let sent = 0; sent < count;)
     await Promise.all(Array.from({ length: 5000 }, () => send(++sent)));
 }
 

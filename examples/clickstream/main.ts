@@ -49,7 +49,7 @@ async function startApplication(run: Run): Promise<CountsOf> {
 
 async function countsIn(url: string, store: string): Promise<Map<string, number>> {
   const counts = new Map<string, number>();
-  for (let from = ''; ; ) {
+  for (let from = ''; ;) {
     const response = await fetch(`${url}/stores/${store}/range?limit=10000${from}`);
     if (!response.ok) throw new Error(await response.text());
     const { rows, isTruncated } = (await response.json()) as QueryResult<string, number>;

@@ -7,7 +7,7 @@ import { createInterface } from 'node:readline';
 import { ExampleError } from './error.ts';
 import type { Run } from './run.ts';
 
-const JAVA_MIN = 17;
+const JAVA_MIN = 25;
 const PROGRESS_MS = 3000;
 const ERRORS_KEPT = 10;
 

@@ -36,7 +36,7 @@ export function peerArguments(): PeerArguments {
 export function readLines(file: string): Buffer[] {
   const text = readFileSync(file);
   const lines: Buffer[] = [];
-  for (let start = 0; start < text.length; ) {
+  for (let start = 0; start < text.length;) {
     const end = text.indexOf(10, start);
     lines.push(text.subarray(start, end));
     start = end + 1;

@@ -79,7 +79,7 @@ async function repeated(
   const untilMs = performance.now() + IDLE_FACTOR_MAX * cpuSeconds * 1000;
   let isOver = false;
   const lane = async (): Promise<void> => {
-    for (let nowMs = performance.now(); !isOver; ) {
+    for (let nowMs = performance.now(); !isOver;) {
       await call();
       const doneMs = performance.now();
       latencies.push(doneMs - nowMs);

@@ -99,7 +99,7 @@ export class StandInBroker {
   async #follow(): Promise<void> {
     const { clock } = this.#world;
     const ids = [...this.#parts.controllers.keys()];
-    for (let to = this.#leader.id; ; ) {
+    for (let to = this.#leader.id; ;) {
       while (this.skipsLog) {
         await clock.sleep(SKIP_MS);
         const { appliedOffset: offset, quorum } = this.#parts.metadata();
@@ -206,7 +206,7 @@ export class StandInBroker {
   }
 
   async #expand(): Promise<void> {
-    for (let answeredAt = 0; ; ) {
+    for (let answeredAt = 0; ;) {
       await this.#world.clock.sleep(HEARTBEAT_MS);
       const { offset, isrChanges } = this.#parts.duties();
       const topics = isrChanges.get(this.id)?.slice(0, ISR_CHANGES_MAX) ?? [];

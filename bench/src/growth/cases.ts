@@ -47,7 +47,7 @@ async function partitions(bootstrapServers: string, count: number, topic: string
   const all = Array.from({ length: count }, (_, partition) => ({ topic, partition, value: 'a' }));
   await client.producer().sendAll(all);
   const consumer = client.consumer({ topics: topic, autoOffsetReset: 'earliest' });
-  for (let read = 0; read < count; ) {
+  for (let read = 0; read < count;) {
     for (const block of await consumer.poll({ timeoutMs: POLL_MS })) block.forEach(() => read++);
   }
 }

@@ -66,7 +66,7 @@ export async function readAll(
   const connection = await openConnection(nodeWorld(), { host: '127.0.0.1', port }, options);
   const startMs = performance.now();
   let bytes = 0;
-  for (let fetchOffset = 0; fetchOffset < endOffset; ) {
+  for (let fetchOffset = 0; fetchOffset < endOffset;) {
     const topics = [
       { topic: TOPIC, partitions: [{ partition: 0, fetchOffset, partitionMaxBytes: MIB }] },
     ];

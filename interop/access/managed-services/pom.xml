@@ -3,6 +3,6 @@
   <groupId>odradek.interop</groupId><artifactId>managed-services</artifactId><version>1</version>
   <packaging>pom</packaging>
   <dependencies>
-    <dependency><groupId>software.amazon.msk</groupId><artifactId>aws-msk-iam-auth</artifactId><version>2.3.2</version></dependency>
+    <dependency><groupId>software.amazon.msk</groupId><artifactId>aws-msk-iam-auth</artifactId><version>2.4.0</version></dependency>
   </dependencies>
 </project>

@@ -2,7 +2,7 @@
   <modelVersion>4.0.0</modelVersion>
   <groupId>odradek.interop</groupId><artifactId>apache-tests</artifactId><version>1</version>
   <properties>
-    <k>4.4.0</k><maven.compiler.source>17</maven.compiler.source><maven.compiler.target>17</maven.compiler.target>
+    <k>4.4.0</k><maven.compiler.source>25</maven.compiler.source><maven.compiler.target>25</maven.compiler.target>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
   <dependencies>

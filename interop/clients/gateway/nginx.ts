@@ -9,7 +9,7 @@ import { gzipSync } from 'node:zlib';
 import { Client } from '@odradek/client';
 
 import { eventually } from '@odradek/world/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type BrokerNode, scripts, startNode } from '../../harness/brokers/nodes.ts';
 import { killGroup, startInBackground } from '../../harness/programs/command.ts';
 import { freePort } from '../../harness/programs/ports.ts';
@@ -142,9 +142,9 @@ async function checkRepeats(
     }
   };
   const disturb = async (): Promise<void> => {
-    for (const [round, draw] of fc
-      .sample(fc.noBias(fc.nat(99)), { seed, numRuns: FAULTS })
-      .entries()) {
+    for (const [round, draw] of (
+      await fc.sample(fc.noBias(fc.nat(99)), { seed, numRuns: FAULTS })
+    ).entries()) {
       const wanted = told.length + DEVICES + draw;
       await eventually(() => assert.ok(isOver || told.length >= wanted), patience);
       // A kill during a pause leaves requests in the broker's sockets whose gateway is gone.

@@ -96,8 +96,13 @@ export async function checkAgainstPostgres(
   );
   await score.check('operators and casts have the answers of PostgreSQL, or fail', async () => {
     const lists = all
-      ? [syntaxCalls, ...nestedCalls(1, 300), ...castCalls(), ...(await operatorCalls(postgres))]
-      : nestedCalls(1, 20);
+      ? [
+          syntaxCalls,
+          ...(await nestedCalls(1, 300)),
+          ...castCalls(),
+          ...(await operatorCalls(postgres)),
+        ]
+      : await nestedCalls(1, 20);
     const { equalCount, refusedCount, differences } = await compareCalls(pair, lists);
     score.say(`${equalCount} expressions have the same answer, and ${refusedCount} are refused`);
     assert.deepEqual(differences.slice(0, 20), []);
@@ -121,7 +126,7 @@ async function compareEdgeCalls(pair: Pair, { all }: { all: boolean }): Promise<
     differences: [],
   });
   if (!all) return;
-  const { equalCount, differences } = await compareCalls(pair, patternCalls(PATTERN_COUNT));
+  const { equalCount, differences } = await compareCalls(pair, await patternCalls(PATTERN_COUNT));
   assert.deepEqual(differences.slice(0, 20), []);
   assert.ok(equalCount > PATTERN_COUNT);
 }

@@ -1,5 +1,5 @@
 /** Calls that no signature leads to: with `FILTER`, with nested values, and with random patterns. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 
 const pairs = `FROM (VALUES (1, 2), (2, 2), (4, 7), (5, NULL), ('NaN'::float8, 9)) pairs(x, y)`;
 const time = "'2026-03-29 01:30:05.678912'";
@@ -50,7 +50,7 @@ export const refusedCalls: readonly string[] = [
 ];
 
 /** For each of `count` random patterns, its calls. */
-export function patternCalls(count: number): string[][] {
+export async function patternCalls(count: number): Promise<string[][]> {
   const character = fc.constantFrom(...String.raw`a a a b b c . [ab] [^a] \s \w \W`.split(' '));
   const quantifier = fc.oneof(
     { arbitrary: fc.constantFrom('', '', '', '', '*', '+', '?', '{2}', '{1,2}'), weight: 25 },
@@ -71,7 +71,7 @@ export function patternCalls(count: number): string[][] {
   const pattern = fc.tuple(fc.constantFrom('', '', '', '(?i)', '(?m)'), optionsOf(2)).map(joined);
   const text = fc.string({ unit: fc.constantFrom(...'aaabbbcA \n\v'), maxLength: 8, size: 'max' });
   const cases = fc.tuple(pattern, fc.array(text, { minLength: 12, maxLength: 12 }));
-  return fc.sample(cases, { seed: 1, numRuns: count }).map(([each, texts]) => {
+  return (await fc.sample(cases, { seed: 1, numRuns: count })).map(([each, texts]) => {
     const from = `FROM (VALUES ${texts.map((own, at) => `(${at}, '${own}')`).join()}) texts(place, t)`;
     return [
       `regexp_replace(t, '${each}', '<\\&>')`,

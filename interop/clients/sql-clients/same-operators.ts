@@ -1,5 +1,5 @@
 /** Expressions for each operator and each cast of PostgreSQL, and seeded ones that nest them. */
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Client } from 'pg';
 import { callsOf, valuesByType } from './sample-calls.ts';
 
@@ -99,8 +99,8 @@ export function castCalls(): string[][] {
 }
 
 /** Arithmetic over columns, in which the type of each step decides what the next one means. */
-export function nestedCalls(seed: number, count: number): string[][] {
-  const dice = fc.sample(fc.noBias(fc.nat()), { seed, numRuns: 100 * count });
+export async function nestedCalls(seed: number, count: number): Promise<string[][]> {
+  const dice = await fc.sample(fc.noBias(fc.nat()), { seed, numRuns: 100 * count });
   const below = (end: number): number => (dice.pop() ?? 0) % end;
   const pick = (items: readonly string[]): string => items[below(items.length)] ?? '';
   const expression = (depth: number, leaves: readonly string[]): string => {

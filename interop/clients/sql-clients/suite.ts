@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { scoreCheckLines } from '../../harness/check-list.ts';
 import { run } from '../../harness/programs/command.ts';
 import { quickJava } from '../../harness/programs/java.ts';
-import { runParts } from '../../harness/programs/servers.ts';
+import { fromCondaForge, runParts } from '../../harness/programs/servers.ts';
 import { type Found, goProgram, jarsOf, pythonWith } from '../../harness/programs/toolchains.ts';
 import type { Suite } from '../../harness/suite.ts';
 import { checkAgainstPostgres } from './against-postgres.ts';
@@ -31,7 +31,9 @@ const programs: Record<string, Program> = {
   },
   superset: {
     isLong: true,
-    prepare: () => pythonWith([join(folder, 'superset-requirements.txt')]),
+    // Superset does not run on a later Python.
+    prepare: async () =>
+      pythonWith([join(folder, 'superset-requirements.txt')], await fromCondaForge('python3.12')),
     command: (python) => [python, '-B', join(folder, 'with_superset.py'), ''],
   },
   jdbc: {

@@ -1,7 +1,7 @@
 /** Nothing that the PostgreSQL source publishes makes the application's writes fail, and no gap is silent. */
 import assert from 'node:assert/strict';
 import { eventually } from '@odradek/world/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { crash, next, restart } from './capture-scenes.ts';
 import type { Checks } from './checks.ts';
 import { captureOf, openSource } from './examples.ts';
@@ -50,7 +50,7 @@ export const harmlessChecks: Checks<SqlServer> = {
     const all = Object.entries({ ...shapes, ...((await versionOf(server)) >= 18 && shapesOf18) });
     for (const [seed, mode] of ['all_tables', 'filtered'].entries()) {
       const { config, sql } = await ownDatabase(server, `shapes_${seed}`);
-      const [order = []] = fc.sample(fc.shuffledSubarray(all, { minLength: all.length }), {
+      const [order = []] = await fc.sample(fc.shuffledSubarray(all, { minLength: all.length }), {
         seed,
         numRuns: 1,
       });

@@ -34,7 +34,7 @@ const migrations: readonly Migration[] = [
 /** The rows that snapshots have given of the first table, up to a row that is now inserted into `NAME_mark`. */
 async function readsUntilMark(server: SqlServer, source: Source, name: string): Promise<string[]> {
   const reads: SourceRecord[] = [];
-  for (let isIdle = false; !isIdle; ) {
+  for (let isIdle = false; !isIdle;) {
     await server.sql(`UPDATE ${name}_mark SET n = n + 1`);
     for (
       let [record] = await source.take(1);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import type { Properties } from '@odradek/connect';
 import { askWorker } from '@odradek/connect/remote';
 import { eventually } from '@odradek/world/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { qualified } from './capture-scenes.ts';
 import { type History, type Parts, putConnector, STEPS } from './copy-stage.ts';
 import { captureOf, example, jdbcOf } from './examples.ts';
@@ -23,7 +23,7 @@ type Format = (typeof formats)[number];
 export class ChangeHistory implements History {
   readonly #parts: Parts;
   readonly #seed: number;
-  readonly #steps: readonly Step[];
+  readonly #steps: Promise<readonly Step[]>;
   readonly #listed = new Set<Step['table']>(['always']);
   /** The columns that can be dropped. */
   readonly #added: Record<Step['table'], string[]> = { always: [], later: [], toggled: [] };
@@ -52,7 +52,7 @@ export class ChangeHistory implements History {
   }
 
   async take(count: number): Promise<void> {
-    const { kind, table, id } = this.#steps[count] ?? assert.fail();
+    const { kind, table, id } = (await this.#steps)[count] ?? assert.fail();
     if (kind === 'restart') {
       const name = `${this.#name(id % 2 === 0 ? 'json' : 'avro')}${id % 4 < 2 ? '' : '_sink'}`;
       const line = `POST /connectors/${name}/restart?includeTasks=true`;

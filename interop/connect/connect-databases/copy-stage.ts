@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Properties } from '@odradek/connect';
 import { eventually } from '@odradek/world/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { startNode } from '../../harness/brokers/nodes.ts';
 import { freePort } from '../../harness/programs/ports.ts';
 import type { SqlServer } from './sql-servers.ts';
@@ -56,7 +56,7 @@ export async function followTogether(
   const histories = seeds.map((seed) => historyOf({ server, worker, registryUrl }, seed));
   for (const history of histories) await history.start();
   const crashes = [worker.crash, server.crash, () => node.kill9().then(() => node.start())];
-  const moments = fc.sample(fc.nat(STEPS - 1), {
+  const moments = await fc.sample(fc.nat(STEPS - 1), {
     seed: seeds[0] ?? 0,
     numRuns: crashesOfEach * crashes.length,
   });

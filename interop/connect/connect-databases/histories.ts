@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import type { Schema, SourceRecord, Struct } from '@odradek/connect';
 import { eventually } from '@odradek/world/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { crash, qualified, restart } from './capture-scenes.ts';
 import type { Score } from './checks.ts';
 import { captureOf, openSource } from './examples.ts';
@@ -105,7 +105,9 @@ async function followHistory(server: SqlServer, seed: number): Promise<void> {
   };
   await take(20, 30_000);
   source.commit();
-  for (const [count, { kind, index, id }] of fc.sample(step, { seed, numRuns: STEPS }).entries()) {
+  for (const [count, { kind, index, id }] of (
+    await fc.sample(step, { seed, numRuns: STEPS })
+  ).entries()) {
     if (kind === 'take') await take(id).then(() => id % 2 === 0 && source.commit());
     else if (kind === 'crash') await crash(server, source);
     else if (kind === 'list') await toggleList();

@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import { askWorker } from '@odradek/connect/remote';
 import { eventually } from '@odradek/world/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Application, migrationKinds } from './application.ts';
 import { type History, type Parts, putConnector, STEPS } from './copy-stage.ts';
 import { captureOf, example } from './examples.ts';
@@ -67,7 +67,7 @@ export class MigrationHistory implements History {
   }
 
   async take(count: number): Promise<void> {
-    const { kind, choice } = this.#steps[count] ?? assert.fail();
+    const { kind, choice } = (await this.#steps)[count] ?? assert.fail();
     if (kind !== undefined) await this.#run(this.#application.migrate(kind, choice));
     // Some migrations follow each other without a write between them.
     if (kind === undefined || choice % 3 > 0) await this.#run(this.#application.work(choice));

@@ -3,8 +3,8 @@
   <groupId>odradek.interop</groupId><artifactId>opensearch</artifactId><version>1</version>
   <packaging>pom</packaging>
   <dependencies>
-    <dependency><groupId>org.opensearch</groupId><artifactId>opensearch</artifactId><version>2.19.3</version></dependency>
-    <dependency><groupId>org.opensearch.plugin</groupId><artifactId>transport-netty4-client</artifactId><version>2.19.3</version></dependency>
-    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>2.21.0</version></dependency>
+    <dependency><groupId>org.opensearch</groupId><artifactId>opensearch</artifactId><version>3.10.1</version></dependency>
+    <dependency><groupId>org.opensearch.plugin</groupId><artifactId>transport-netty4-client</artifactId><version>3.10.1</version></dependency>
+    <dependency><groupId>org.apache.logging.log4j</groupId><artifactId>log4j-core</artifactId><version>2.25.5</version></dependency>
   </dependencies>
 </project>

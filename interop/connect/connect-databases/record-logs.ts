@@ -40,7 +40,7 @@ async function mysql(): Promise<unknown> {
   const [[folder, version] = []] = await server.sql('SELECT @@datadir, @@version');
   const log = readFileSync(`${folder}${name}`);
   const messages: string[] = [];
-  for (let at = BINLOG_MAGIC_BYTES; at < log.length; ) {
+  for (let at = BINLOG_MAGIC_BYTES; at < log.length;) {
     const end = at + log.readUInt32LE(at + EVENT_SIZE_AT);
     messages.push(log.toString('hex', at, end));
     at = end;

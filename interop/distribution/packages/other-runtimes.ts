@@ -30,7 +30,7 @@ export async function tryOtherRuntimes(score: Score, cwd: string): Promise<void>
       assert.match(started.stderr, new RegExp(`^odradek: ${name} \\S+ is not supported.*\\n$`));
       assert.equal(started.status, 1);
       const embedded = await run(program, [...flags, 'embedded.mjs'], { cwd, env });
-      assert.match(embedded.stderr, new RegExp(`a broker .* in ${name} .*Use Node 24`));
+      assert.match(embedded.stderr, new RegExp(`a broker .* in ${name} .*Use Node 26`));
       assert.equal(embedded.status, 0);
     });
   }

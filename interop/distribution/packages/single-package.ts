@@ -32,7 +32,7 @@ export async function trySinglePackage(
     tarball,
     `kafkajs@file:${tarball}`,
     ...nest,
-    '@types/node@24',
+    '@types/node@26',
     '@opentelemetry/api@1',
   ];
   await runOrThrow('npm', ['install', ...installFlags, '--ignore-scripts', ...wanted], {
@@ -59,7 +59,7 @@ export async function trySinglePackage(
       { cwd, env },
     );
     assert.equal(status, 1);
-    assert.match(stderr, /needs Node 22\.15, this is v20\.20\.2\. Install a later one/);
+    assert.match(stderr, /needs Node 26\.10, this is v20\.20\.2\. Install a later one/);
     assert.doesNotMatch(stderr, /^ +at /m);
   });
   await score.check('its client runs in a bundle', () => {

@@ -13,6 +13,7 @@ import { copyFileSync, globSync, mkdirSync, readFileSync, writeFileSync } from '
 import { delimiter, dirname, join } from 'node:path';
 import { startBroker } from '@odradek/broker';
 import { until } from '@odradek/world/testing';
+import { NODE_NEEDED } from '../../../packages/cli/src/launch/runtime.mjs';
 import { listens } from '../../harness/brokers/nodes.ts';
 import { temporaryFolder } from '../../harness/programs/cache.ts';
 import { killGroup, runOrThrow, startInBackground } from '../../harness/programs/command.ts';
@@ -40,7 +41,7 @@ import { tryOtherRuntimes } from './other-runtimes.ts';
 import { trySinglePackage } from './single-package.ts';
 
 const programs = import.meta.dirname;
-/** Also checks declaration files, and compiles `await using` for Node 22. */
+/** Also checks declaration files. */
 const strictly = (target = 'es2022') => ['--strict', '--skipLibCheck', 'false', '--target', target];
 
 /** Optional peer dependencies of the client. */
@@ -57,7 +58,7 @@ const pagesOfOtherPackages = [
 export const packages: Suite = {
   name: 'packages',
   proves:
-    'a git URL, one tarball, the client alone, the archive and the separate packages install, and work on Node 20 to 26',
+    'a git URL, one tarball, the client alone, the archive and the separate packages install and work on Node 26, and the command starts from Node 20',
   inputs: ['packages/cli', 'docs', 'deploy', 'Dockerfile', '.dockerignore'],
   ciParts: ['single,client'],
   hasLongRun: true,
@@ -99,8 +100,8 @@ async function tryImage(score: Score): Promise<void> {
 
 async function trySeparatePackages(score: Score, { isLong }: { isLong: boolean }): Promise<void> {
   const client = 'odradek-{client,schemas,wire,world}-*.tgz';
-  const application = await install(client, ['@types/node@22', 'typescript@5', ...otherPackages]);
-  const everything = await install('*.tgz', ['@types/node@24', ...otherPackages]);
+  const application = await install(client, ['@types/node@26', 'typescript@5', ...otherPackages]);
+  const everything = await install('*.tgz', ['@types/node@26', ...otherPackages]);
   const { guides, withServer } = examplesOfClientGuides();
   const examples = [...examplesOf('packages/client/README.md'), ...guides];
   await score.check('types of the client', () =>
@@ -117,31 +118,26 @@ async function trySeparatePackages(score: Score, { isLong }: { isLong: boolean }
   await score.check('the command loads a streams application', () => tryStreams(everything));
   await tryBundling(score, application);
 
-  const node22 = await nodeOf('22.15.0');
   const node24 = await nodeOf('24.12.0');
-  // On Node 22 it first installs its own, and replaces its process by that.
-  await score.check(
-    `the command on Node ${isLong ? '22.15' : '24.12'} does the main job`,
-    async () => {
-      const machine = await machineWithNode20('10');
-      const PATH = dirname(isLong ? node22 : node24) + delimiter + machine['PATH'];
-      await runMainJob(join(everything, 'node_modules/.bin/odradek'), { ...machine, PATH });
-    },
-  );
+  const oldest = await nodeOf(`${NODE_NEEDED}.0`);
+  // It first installs its own Node, and replaces its process by that.
+  await score.check('the command on Node 24.12 does the main job', async () => {
+    const machine = await machineWithNode20('10');
+    const PATH = dirname(node24) + delimiter + machine['PATH'];
+    await runMainJob(join(everything, 'node_modules/.bin/odradek'), { ...machine, PATH });
+  });
   if (isLong) await tryOtherRuntimes(score, everything);
-  const folders = { application, everything };
-  await tryClient(score, folders, { name: 'Node 22.15', node: node22, nodeOfBroker: node24 });
-  await score.check('the guides on Node 22.15', async () => {
+  await score.check(`the guides on Node ${NODE_NEEDED}`, async () => {
     for (const at of guides.keys()) {
       await using broker = await startBroker();
       const program = `compiled/example-${at + 1}.js`;
-      await runOrThrow(node22, [program, broker.bootstrapServers], { cwd: application });
+      await runOrThrow(oldest, [program, broker.bootstrapServers], { cwd: application });
     }
   });
   await score.check('an older Node prints the required version', async () => {
     const program = "import('@odradek/broker').catch(({ message }) => console.log(message))";
-    const { stdout } = await runOrThrow(node22, ['-e', program], { cwd: everything });
-    assert.match(stdout, /^@odradek\/broker needs Node 24\.12, this is v22\.15\.0\. Install .*\n$/);
+    const { stdout } = await runOrThrow(node24, ['-e', program], { cwd: everything });
+    assert.match(stdout, /^@odradek\/broker needs Node 26\.10, this is v24\.12\.0\. Install .*\n$/);
   });
   await score.check('a test in jest', async () => {
     // In Jest with its default settings, files are CommonJS.
@@ -153,10 +149,10 @@ async function trySeparatePackages(score: Score, { isLong }: { isLong: boolean }
     await runOrThrow(process.execPath, [jest, `--rootDir=${folder}`], { cwd: folder });
   });
   for (const [name, node] of Object.entries({
-    'Node 24.12': node24,
-    'Node 26': process.execPath,
+    [`Node ${NODE_NEEDED}`]: oldest,
+    [`Node ${process.versions.node}`]: process.execPath,
   })) {
-    await tryClient(score, folders, { name, node, nodeOfBroker: node });
+    await tryClient(score, { application, everything }, { name, node });
     await score.check(`a broker in a test on ${name}`, async () => {
       await runOrThrow(node, ['compiled/example-0.js'], { cwd: everything });
     });
@@ -179,7 +175,7 @@ async function tryStreams(folder: string): Promise<void> {
 async function tryClient(
   score: Score,
   { application, everything }: Folders,
-  on: { readonly name: string; readonly node: string; readonly nodeOfBroker: string },
+  on: { readonly name: string; readonly node: string },
 ): Promise<void> {
   const port = await freePort();
   const broker = startInBackground(
@@ -187,7 +183,7 @@ async function tryClient(
     ['start', '--in-memory', '--port', `${port}`],
     {
       logFile: join(everything, 'broker.log'),
-      env: { PATH: dirname(on.nodeOfBroker) + delimiter + (process.env['PATH'] ?? '') },
+      env: { PATH: dirname(on.node) + delimiter + (process.env['PATH'] ?? '') },
     },
   );
   copyFileSync(join(programs, 'round-trip.cjs'), join(application, 'round-trip.cjs'));

@@ -55,7 +55,7 @@ async function transaction(producer: Producer, number: number): Promise<void> {
 
 async function write(): Promise<void> {
   const options = { transactionalId: name, deliveryTimeoutMs: 10_000, blockMsMax: 10_000 };
-  for (let number = 1; !hasEnded; ) {
+  for (let number = 1; !hasEnded;) {
     const producer = client.producer(options);
     try {
       await producer.initTransactions();

@@ -17,7 +17,16 @@ export async function machineLibrary(): Promise<string> {
   const folder = cacheFolder(`sick-machine-${fingerprint(source)}`);
   const library = join(folder, 'machine.so');
   await fillOnce(folder, async () => {
-    await runOrThrow(installed('cc'), ['-O2', '-shared', '-fPIC', '-o', library, source, '-ldl']);
+    await runOrThrow(installed('cc'), [
+      '-std=gnu23',
+      '-O2',
+      '-shared',
+      '-fPIC',
+      '-o',
+      library,
+      source,
+      '-ldl',
+    ]);
   });
   return library;
 }

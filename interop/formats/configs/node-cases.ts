@@ -241,7 +241,7 @@ const pieces: readonly string[] = [
 ];
 
 /** Random combinations of all syntax elements. */
-export function randomTexts(seed: number, count: number): string[] {
+export async function randomTexts(seed: number, count: number): Promise<string[]> {
   const text = fc.array(fc.constantFrom(...pieces), { maxLength: 14 }).map((some) => some.join(''));
-  return fc.sample(text, { seed, numRuns: count });
+  return await fc.sample(text, { seed, numRuns: count });
 }

@@ -44,7 +44,7 @@ export async function runConfigs(): Promise<Check[]> {
   if (!classes.ok) return [{ name: 'configs', passed: true, detail: '', missing: classes.missing }];
   const classPath = classPathOf(jars.value, classes.value);
   const facts = await ask<KafkaFact>(classPath, 'ConfigDefinitions', sampleTexts);
-  const texts = [...nodeFiles, ...randomTexts(TEXT_SEED, TEXT_COUNT)];
+  const texts = [...nodeFiles, ...(await randomTexts(TEXT_SEED, TEXT_COUNT))];
   const lines = texts.map((text) => Buffer.from(text).toString('base64'));
   const nodes = await ask<KafkaNode>(classPath, 'NodeSettings', lines);
   const readings = compareReadings(facts);

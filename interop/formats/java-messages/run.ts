@@ -40,7 +40,8 @@ export async function runJavaMessages(seed = 20_260_401): Promise<Check[]> {
   const source = join(import.meta.dirname, 'JavaMessages.java');
   const classes = await javaClasses('java-messages', [source], jars.value);
   if (!classes.ok) return [notRun(classes.missing)];
-  const asked = allMessages().flatMap((message) => questionsAbout(message, seed));
+  const questions = allMessages().map((message) => questionsAbout(message, seed));
+  const asked = (await Promise.all(questions)).flat();
   const answers = await ask(asked, classPathOf(jars.value, classes.value));
   const kafka = readKafkaMessages(apacheLibs());
   const count = `${definitions.length} definitions`;
@@ -50,10 +51,10 @@ export async function runJavaMessages(seed = 20_260_401): Promise<Check[]> {
   ];
 }
 
-function questionsAbout(message: AnyMessage, seed: number): Asked[] {
+async function questionsAbout(message: AnyMessage, seed: number): Promise<Asked[]> {
   const { definition, version } = message;
   const options = { seed, numRuns: MESSAGES_EACH_WAY };
-  const ours = fc.sample(arbitraryMessage(definition, version), options);
+  const ours = await fc.sample(arbitraryMessage(definition, version), options);
   const random = Array.from({ length: MESSAGES_EACH_WAY }, (_, index) => seed + index);
   return [
     ...ours.map((value): Asked => {

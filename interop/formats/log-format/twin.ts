@@ -131,7 +131,7 @@ export class Twin {
   #contents(cleanedTo: number): string {
     const { log } = this;
     const lines: string[] = [];
-    for (let next = log.segments.first.baseOffset; ; ) {
+    for (let next = log.segments.first.baseOffset; ;) {
       const bytes = readFrom(log, next);
       if (bytes.length === 0) break;
       for (const at of batchPositions(bytes)) {

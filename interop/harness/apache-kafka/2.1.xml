@@ -3,7 +3,7 @@
   <groupId>odradek.interop</groupId><artifactId>kafka-2.1</artifactId><version>1</version>
   <!--
     The oldest Apache Kafka that clients of 4.x speak to (KIP-896), and the ZooKeeper that it needs:
-    its own, 3.4, cannot resolve an address with Java 17. That one logs to log4j only.
+    its own, 3.4, cannot resolve an address with Java 17 or later. That one logs to log4j only.
   -->
   <dependencies>
     <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.12</artifactId><version>2.1.1</version></dependency>

@@ -3,7 +3,7 @@
   <groupId>odradek.interop</groupId><artifactId>kafka-4.3</artifactId><version>1</version>
   <!-- The release of Apache Kafka before that of pom.xml. -->
   <dependencies>
-    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>4.3.1</version></dependency>
+    <dependency><groupId>org.apache.kafka</groupId><artifactId>kafka_2.13</artifactId><version>4.3.2</version></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-simple</artifactId><version>1.7.36</version></dependency>
   </dependencies>
 </project>

@@ -61,7 +61,7 @@ function textFiles(folder: string): string[] {
 function asLines(text: Buffer): Buffer | undefined {
   if (text.length === 0 || text.includes(13)) return undefined;
   const whole = text.at(-1) === 10 ? text : Buffer.concat([text, Buffer.from('\n')]);
-  for (let start = 0; start < whole.length; ) {
+  for (let start = 0; start < whole.length;) {
     const end = whole.indexOf(10, start);
     if (end - start > LINE_BYTES_MAX) return undefined;
     start = end + 1;

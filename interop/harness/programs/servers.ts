@@ -92,6 +92,7 @@ const condaPrograms = {
   kubectl: 'kubernetes-client=1.34',
   helm: 'kubernetes-helm=4.2',
   'trino-server': 'trino-server=434',
+  'python3.12': 'python=3.12',
 } as const;
 
 /** Installs the program into the cache once, and returns its path. */

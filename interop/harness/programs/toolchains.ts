@@ -4,16 +4,15 @@
  *
  * A missing toolchain is not an error here. The caller gets a description, and decides.
  */
-import { readdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { readdirSync, readFileSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import { apacheLibsFolder, cacheFolder, fillOnce, fingerprint } from './cache.ts';
 import { run, runOrThrow } from './command.ts';
 import { apacheClassPath, compileJava, copyDependencies, prepareJava } from './java.ts';
 
 /** Something that is ready to use, or the reason why not. */
 export type Found<Thing> =
-  | { readonly ok: true; readonly value: Thing }
-  | { readonly ok: false; readonly missing: string };
+  { readonly ok: true; readonly value: Thing } | { readonly ok: false; readonly missing: string };
 
 /**
  * Whether Go builds without optimizations, which is faster: on a new machine, an optimized build of
@@ -23,6 +22,7 @@ export const goBuild: { isQuick: boolean } = { isQuick: false };
 
 export const INSTALL_TIMEOUT_MS = 600_000;
 const peersFolder = join(import.meta.dirname, '../../peers');
+const pythonVersionFile = join(import.meta.dirname, '../../../.python-version');
 
 /** Java, its compiler and Apache Kafka's jars. The value is the class path. */
 export const java = once(async (): Promise<Found<string>> => {
@@ -31,7 +31,7 @@ export const java = once(async (): Promise<Found<string>> => {
   }
   const version = (await run('java', ['-version'])).stderr;
   const major = Number(/version "(\d+)/.exec(version)?.[1] ?? 0);
-  if (major < 17) return missing(`Java 17 or newer is needed, not ${major}`);
+  if (major < 25) return missing(`Java 25 or newer is needed, not ${major}`);
   return prepared('Apache Kafka’s jars', async () => {
     await prepareJava(version.split('\n')[0] ?? '');
     return apacheClassPath();
@@ -48,13 +48,16 @@ export const python = once((): Promise<Found<string>> => {
 });
 
 /** A virtual environment with the packages of these requirements files. */
-export async function pythonWith(requirements: readonly string[]): Promise<Found<string>> {
-  if (!(await answers('python3', '--version'))) return missing('python3 is not installed');
-  const folder = cacheFolder(`python-${fingerprint(...requirements)}`);
+export async function pythonWith(
+  requirements: readonly string[],
+  interpreter = `python${readFileSync(pythonVersionFile, 'utf8').trim()}`,
+): Promise<Found<string>> {
+  if (!(await answers(interpreter, '--version'))) return missing(`${interpreter} is not installed`);
+  const folder = cacheFolder(`${basename(interpreter)}-${fingerprint(...requirements)}`);
   const program = join(folder, 'bin/python');
   return prepared('the Python clients', async () => {
     await fillOnce(folder, async () => {
-      await runOrThrow('python3', ['-m', 'venv', folder], { timeoutMs: INSTALL_TIMEOUT_MS });
+      await runOrThrow(interpreter, ['-m', 'venv', folder], { timeoutMs: INSTALL_TIMEOUT_MS });
       const files = requirements.flatMap((file) => ['-r', file]);
       const args = ['-m', 'pip', 'install', '-q', '--disable-pip-version-check', ...files];
       await runOrThrow(program, args, { timeoutMs: INSTALL_TIMEOUT_MS });

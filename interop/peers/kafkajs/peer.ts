@@ -37,7 +37,7 @@ async function uncompressSnappy(bytes: Buffer): Promise<Buffer> {
     return Buffer.from(await snappyUncompress(bytes));
   }
   const blocks: Buffer[] = [];
-  for (let position = XERIAL_HEADER_SIZE; position < bytes.length; ) {
+  for (let position = XERIAL_HEADER_SIZE; position < bytes.length;) {
     const size = bytes.readUInt32BE(position);
     const block = bytes.subarray(position + 4, position + 4 + size);
     blocks.push(Buffer.from(await snappyUncompress(block)));

@@ -97,7 +97,7 @@ async function readByCursor(
   format = 'auto',
 ): Promise<Shown[]> {
   const records: Shown[] = [];
-  for (let from = 'from=earliest'; records.length < count; ) {
+  for (let from = 'from=earliest'; records.length < count;) {
     const page = JSON.parse(
       await ask(`${urls.gateway}/topics/${topic}/records?${from}&format=${format}&timeout=20000`),
     );

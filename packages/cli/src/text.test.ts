@@ -3,7 +3,7 @@ import { Readable } from 'node:stream';
 import test, { suite } from 'node:test';
 import { writtenFiles } from '@odradek/world/contract';
 import { parseDuration } from '@odradek/world/text';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseTime } from './groups/times.ts';
 import { LineReader } from './kafka/line-reader.ts';
 import { ToolFailure } from './kafka/tool.ts';
@@ -93,7 +93,7 @@ suite('input lines', () => {
 
   test('are complete, however the input is split', async () => {
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.string({ unit: fc.constantFrom('a', 'ä', '\r', ' ') }), { maxLength: 8 }),
         fc.array(fc.integer({ min: 1, max: 5 }), { maxLength: 20 }),
         async (lines, cuts) => {

@@ -181,9 +181,10 @@ test('a stream ends with its ticket, its token, its ACL and its user', async () 
     [40101, 40101],
   );
   assert.match(await gateway.fail(`GET /events?topic=a&ticket=${short}`), /^40101.*expired/);
+  const [pathOfBob, pathOfAnn] = [await pathOf('bob'), await pathOf('ann')];
   const [ofBob, ofAnn] = await Promise.all([
-    endOf(await pathOf('bob'), {}, () => stage.admin.deleteAcls([entryOf('bob', 'read', 'a')])),
-    endOf(await pathOf('ann'), {}, () =>
+    endOf(pathOfBob, {}, () => stage.admin.deleteAcls([entryOf('bob', 'read', 'a')])),
+    endOf(pathOfAnn, {}, () =>
       stage.admin.alterScramUsers([{ name: 'ann', mechanism: 'SCRAM-SHA-512', password: 'other' }]),
     ),
   ]);

@@ -128,7 +128,7 @@ export class Appender {
     const first = isCurrent ? batchBaseOffset(batches, 0) : next;
     // Batches that came together go into one segment where they fit, as in the leader's log.
     let segment = this.#segmentForAll(batches, nowMs);
-    for (let at = 0; at < batches.length; ) {
+    for (let at = 0; at < batches.length;) {
       const size = batchSize(batches, at);
       if (!segment.hasRoomFor(this.config, lastOffsetOf(batches, at), size)) {
         segment = this.#segmentFor(batches, at, size, nowMs);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import { ControlType, transactionMarkerBatch } from '@odradek/wire/records';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { LogConfig } from './config.ts';
 import type { Log } from './logs/log.ts';
 import {
@@ -79,7 +79,7 @@ function filesOf(world: TestWorld): string[] {
 suite('a log on a spoilt disk', () => {
   test('opens with a clean beginning after a crash, whichever bits are wrong', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(anywhere, { minLength: 1, maxLength: 4 }), async (flips) => {
+      fc.property(fc.array(anywhere, { minLength: 1, maxLength: 4 }), async (flips) => {
         const { world, content } = await filledWorld();
         const names = filesOf(world);
         for (const { file, at, bit } of flips) {
@@ -98,7 +98,7 @@ suite('a log on a spoilt disk', () => {
 
   test('stands whatever the indexes say, also without a scan', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(anywhere, { minLength: 1, maxLength: 4 }), async (flips) => {
+      fc.property(fc.array(anywhere, { minLength: 1, maxLength: 4 }), async (flips) => {
         const { world, content } = await filledWorld();
         const names = filesOf(world).filter((name) => /\.(index|timeindex|txnindex)$/.test(name));
         for (const { file, at, bit } of flips) {
@@ -118,7 +118,7 @@ suite('a log on a spoilt disk', () => {
 
   test('opens whatever a file is cut down to', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.nat(), fc.integer({ min: 0, max: 999_999 }), async (which, at) => {
+      fc.property(fc.nat(), fc.integer({ min: 0, max: 999_999 }), async (which, at) => {
         const { world, content } = await filledWorld();
         const names = filesOf(world);
         const file = world.disk.open(`${DIRECTORY}/${names[which % names.length]}`, {});
@@ -138,8 +138,8 @@ suite('a log on a spoilt disk', () => {
     );
   });
 
-  test('opens on files that are nothing but noise', () => {
-    fc.assert(
+  test('opens on files that are nothing but noise', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ minLength: 0, maxLength: 300 }), (noise) => {
         const world = testWorld();
         world.disk.makeDirectory(DIRECTORY);
@@ -164,7 +164,7 @@ suite('a log on a spoilt disk', () => {
 
 function batchesOf(records: Buffer): Buffer[] {
   const batches: Buffer[] = [];
-  for (let at = 0; at + 17 <= records.length; ) {
+  for (let at = 0; at + 17 <= records.length;) {
     const size = 12 + records.readInt32BE(at + 8);
     batches.push(records.subarray(at, at + size));
     at += size;

@@ -175,7 +175,7 @@ function reopen(
 
 function batchesIn(records: Buffer): StoredBatch[] {
   const batches: StoredBatch[] = [];
-  for (let at = 0; at < records.length; ) {
+  for (let at = 0; at < records.length;) {
     const size = 12 + records.readInt32BE(at + 8);
     const baseOffset = Number(records.readBigInt64BE(at));
     const lastOffset = baseOffset + records.readInt32BE(at + 23);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import { MemoryDisk } from '@odradek/world';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LeaderEpochs, UNDEFINED_EPOCH_END } from './epochs.ts';
 import { batchOf, openLog, produce, testWorld } from './testing/fixture.ts';
 
@@ -100,9 +100,9 @@ suite('leader epochs', () => {
     assert.equal(again.isBehind(0), true);
   });
 
-  test('rise in both fields whatever is assigned', () => {
+  test('rise in both fields whatever is assigned', async () => {
     const pair = fc.tuple(fc.nat(20), fc.nat(100));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(pair), (assigned) => {
         const epochs = epochsOf(...assigned);
         let epoch = -1;

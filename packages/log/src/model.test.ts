@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import { Compression, type CompressionId } from '@odradek/wire/records';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { LogConfig } from './config.ts';
 import type { Log } from './logs/log.ts';
 import {
@@ -224,12 +224,12 @@ const action: fc.Arbitrary<Action> = fc.oneof(
 suite('a log and a list of batches', () => {
   test('answer alike whatever is done to them', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.array(action, { minLength: 1, maxLength: 60 }), async (actions) => {
+      fc.property(fc.array(action, { minLength: 1, maxLength: 60 }), async (actions) => {
         const pair = new Pair();
         for (const each of actions) await pair.take(each);
         const rest = pair.model.read(pair.model.start, 1e9, 1e9, false);
         const parts: Buffer[] = [];
-        for (let next = pair.model.start; ; ) {
+        for (let next = pair.model.start; ;) {
           const { records } = pair.log.read(next, { bytesMax: 1e6, upTo: 1e9, minOneBatch: true });
           if (records.length === 0) break;
           parts.push(records);

@@ -50,7 +50,7 @@ test('bytes that other logs have overwritten in the ring are not served', () => 
   assert.equal(quiet.hasLast(100), false);
 });
 
-test('any writes and reads give the bytes of the file', () => {
+test('any writes and reads give the bytes of the file', async () => {
   const steps = fc.array(
     fc.tuple(
       fc.boolean(),
@@ -58,7 +58,7 @@ test('any writes and reads give the bytes of the file', () => {
     ),
     { size: 'medium' },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const log = new Written();
       for (const [isWrite, size] of all) {

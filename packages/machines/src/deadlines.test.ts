@@ -35,13 +35,13 @@ suite('deadlines', () => {
     assert.equal(a.atMs, undefined);
   });
 
-  test('any order of setting, postponing, cancelling and taking agrees with a map', () => {
+  test('any order of setting, postponing, cancelling and taking agrees with a map', async () => {
     const step = fc.oneof(
       fc.record({ type: fc.constant('set' as const), at: fc.nat(9), time: fc.nat(50) }),
       fc.record({ type: fc.constant('cancel' as const), at: fc.nat(9), time: fc.constant(0) }),
       fc.record({ type: fc.constant('take' as const), at: fc.constant(0), time: fc.nat(50) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 80 }), (steps) => {
         const deadlines = new Deadlines<number>();
         const all = Array.from({ length: 10 }, (_, index) => new Deadline(index));

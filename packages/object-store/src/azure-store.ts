@@ -33,9 +33,7 @@ type Headers = Readonly<Record<string, string>>;
 
 /** The account's key, a shared access signature, or a token of Microsoft Entra. */
 export type AzureLogin =
-  | { readonly key: string }
-  | { readonly token: string }
-  | { readonly bearer: string };
+  { readonly key: string } | { readonly token: string } | { readonly bearer: string };
 
 interface AzureLocation {
   readonly containerUrl: string;
@@ -120,7 +118,7 @@ export class AzureStore implements ConditionalStore {
   async *list(prefix: string): AsyncGenerator<StoredObject> {
     const own = this.#location.prefix;
     const filter = own + prefix && `&prefix=${encodeURIComponent(own + prefix)}`;
-    for (let more = ''; ; ) {
+    for (let more = ''; ;) {
       const { body } = await this.#send(
         'GET',
         `?restype=container&comp=list&maxresults=1000${filter}${more}`,

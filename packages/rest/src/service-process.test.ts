@@ -48,7 +48,7 @@ test('a process gets connections, updates and answers, and is replaced after a c
 
 test('no connection is lost to a process that ends because it is idle', async (t) => {
   const { told, ask } = await start(t, { start: () => 'idle' });
-  for (const pids = new Set(); pids.size < 4; ) {
+  for (const pids = new Set(); pids.size < 4;) {
     const [pid, ...rest] = await ask();
     assert.deepEqual(rest, ['idle', 'answer']);
     pids.add(pid);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   compileRules,
   loadFormat,
@@ -99,10 +99,10 @@ for (const [type, entityPath, text] of samples) {
     );
   });
 
-  test(`${type}: damaged schemas and payloads only cause the documented errors`, () => {
+  test(`${type}: damaged schemas and payloads only cause the documented errors`, async () => {
     const bytes = codec.encode(codec.fromJson(user), codec.messageIndexes);
     const words = tagged.text.match(/"[^"]*"|\w+|[^]/g)!;
-    for (const [a, b] of fc.sample(fc.noBias(fc.tuple(fc.nat(), fc.nat())), {
+    for (const [a, b] of await fc.sample(fc.noBias(fc.tuple(fc.nat(), fc.nat())), {
       seed: 1,
       numRuns: 300,
     })) {

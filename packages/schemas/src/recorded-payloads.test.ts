@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { loadFormat, ValueError } from './index.ts';
 
 interface Recorded {
@@ -30,9 +30,9 @@ for (const type of ['AVRO', 'PROTOBUF'] as const) {
     }
   });
 
-  test(`${type}: a damaged payload that passes the broker's check can be read, and others fail clearly`, () => {
+  test(`${type}: a damaged payload that passes the broker's check can be read, and others fail clearly`, async () => {
     const edits = fc.array(fc.tuple(fc.nat(), fc.nat(255)), { minLength: 1, maxLength: 3 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(...payloads),
         edits,

@@ -27,8 +27,8 @@ test('the native libraries are used where they are installed', () => {
   assert.ok(loadSnappy() !== undefined);
 });
 
-test('the table gives the same CRC-32C, from any position and earlier checksum', () => {
-  fc.assert(
+test('the table gives the same CRC-32C, from any position and earlier checksum', async () => {
+  await fc.assert(
     fc.property(contents, fc.nat(9), fc.nat(0xffff_ffff), (content, start, previous) => {
       const bytes = content.subarray(start);
       assert.equal(crc32cByTable(bytes, previous), crc32c(bytes, previous));
@@ -36,10 +36,10 @@ test('the table gives the same CRC-32C, from any position and earlier checksum',
   );
 });
 
-test('the library reads our snappy blocks, and repeats shrink', () => {
+test('the library reads our snappy blocks, and repeats shrink', async () => {
   const isRead = (content: Buffer): void =>
     assert.deepEqual(snappy.uncompressSync(compressSnappyBlock(content)), content);
-  fc.assert(fc.property(contents, isRead));
+  await fc.assert(fc.property(contents, isRead));
   isRead(noise(0xffff));
   assert.ok(compressSnappyBlock(Buffer.alloc(32_768, 'two spools ')).length < 2000);
 });
@@ -64,7 +64,7 @@ test('blocks above a megabyte are decompressed', () => {
   }
 });
 
-test('intact blocks are read, and of damaged ones only what the libraries read', () => {
+test('intact blocks are read, and of damaged ones only what the libraries read', async () => {
   const room = 65_536;
   const codecs = [
     {
@@ -103,5 +103,5 @@ test('intact blocks are read, and of damaged ones only what the libraries read',
       }
     },
   );
-  fc.assert(property, { numRuns: 500 });
+  await fc.assert(property, { numRuns: 500 });
 });

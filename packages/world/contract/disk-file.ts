@@ -268,7 +268,7 @@ const step = fc.oneof(
 function checkAgainstModel(check: DiskCheck): void {
   check('a file behaves as an array of bytes', async (disk, directory) => {
     let round = 0;
-    const property = fc.asyncProperty(fc.array(step, { maxLength: 20 }), async (steps) => {
+    const property = fc.property(fc.array(step, { maxLength: 20 }), async (steps) => {
       round += 1;
       const file = disk.open(`${directory}/${round}`, { create: true });
       let model = Buffer.alloc(0);

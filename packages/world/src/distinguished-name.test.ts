@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { X509Certificate } from 'node:crypto';
 import test, { suite } from 'node:test';
 import { exampleCertificates } from '@odradek/world/contract';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { subjectOf } from './distinguished-name.ts';
 
 const { client, CLIENT_NAME: clientName, server } = exampleCertificates;
@@ -34,9 +34,9 @@ suite('the name in a certificate', () => {
     assert.equal(subjectOf(other), `2.5.4.5=#${value},O=Odradek`);
   });
 
-  test('of damaged bytes is none, or another one, and never an error', () => {
+  test('of damaged bytes is none, or another one, and never an error', async () => {
     const whole = new X509Certificate(client.certificates).raw;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(whole.length - 1), fc.nat(255), fc.nat(whole.length), (at, to, length) => {
         const damaged = Uint8Array.from(whole);
         damaged[at] = to;

@@ -2,7 +2,7 @@
 import { flushCompileCache } from 'node:module';
 import { setImmediate, setTimeout } from 'node:timers/promises';
 import { inspect } from 'node:util';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { runFile } from './harness.ts';
 import { importAnew, installLoader } from './loader.ts';
 import { probe } from './probe.ts';

@@ -52,7 +52,7 @@ export function intactBatches(image: DiskImage, log: string): readonly StoredBat
   for (const [path, file] of filesOf(image, log)) {
     if (!/\/\d+\.log$/.test(path)) continue;
     const segment = Buffer.from(file.current.toBytes().buffer);
-    for (let position = 0; position + HEADER_BYTES <= segment.length; ) {
+    for (let position = 0; position + HEADER_BYTES <= segment.length;) {
       if (!isIntact(segment, position)) {
         position += 1;
         continue;

@@ -18,13 +18,7 @@ export interface DiskCall {
 }
 
 export type DiskCallType =
-  | DiskOperation['type']
-  | 'open'
-  | 'list'
-  | 'status'
-  | 'read'
-  | 'lock'
-  | 'space';
+  DiskOperation['type'] | 'open' | 'list' | 'status' | 'read' | 'lock' | 'space';
 
 /** The duration of asynchronous transfers and syncs. */
 export interface DiskDelay {

@@ -189,7 +189,7 @@ function dump(disk: Disk, path = ''): string[] {
   });
 }
 
-test('calls behave as on a disk in memory', () => {
+test('calls behave as on a disk in memory', async () => {
   const property = fc.property(fc.array(call, { maxLength: 30 }), (steps) => {
     const simulated = alone();
     const memory = new MemoryDisk();
@@ -201,5 +201,5 @@ test('calls behave as on a disk in memory', () => {
     const again = new SimulatedDisk({ drive: new Drive({ random, image: replayed }) });
     assert.deepEqual(dump(again), dump(memory));
   });
-  fc.assert(property, { numRuns: 200 });
+  await fc.assert(property, { numRuns: 200 });
 });

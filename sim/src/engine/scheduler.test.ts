@@ -5,7 +5,7 @@ import { Scheduler } from './scheduler.ts';
 import { Trace } from './trace.ts';
 
 test('events run in the order of their times', async () => {
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.array(fc.record({ delayMs: fc.nat({ max: 50 }), isCancelled: fc.boolean() })),
     async (events) => {
       const scheduler = new Scheduler({ seed: 1 });

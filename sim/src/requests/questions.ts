@@ -218,7 +218,7 @@ export async function fetchTopic(
   });
   check(topics[0]?.partitions[0]?.errorCode, `the first offset of ${where}`);
   const records: FoundRecord[] = [];
-  for (let fetchOffset = topics[0]?.partitions[0]?.offset ?? 0; ; ) {
+  for (let fetchOffset = topics[0]?.partitions[0]?.offset ?? 0; ;) {
     const partitions = [{ partition, fetchOffset, partitionMaxBytes: FETCH_BYTES_MAX }];
     const answer = await asker.ask(fetchById, {
       maxWaitMs: 0,
@@ -249,7 +249,7 @@ export async function fetchStates(
 ): Promise<FetchedStates> {
   const { topic, partition } = where;
   const states: FoundState[] = [];
-  for (let fetchOffset = 0; ; ) {
+  for (let fetchOffset = 0; ;) {
     const answer = await asker.ask(fetch, {
       maxWaitMs: 0,
       minBytes: 1,

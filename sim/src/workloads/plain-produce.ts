@@ -78,7 +78,7 @@ class PlainProduce implements RunningWorkload {
     for (const { records } of topics.partitions) {
       records.addProducer(producer, { isIdempotent: false, isOrdered: true });
     }
-    for (let number = 0; !this.#context.isOver; ) {
+    for (let number = 0; !this.#context.isOver;) {
       const where = topics.partitions[random.integer(topics.partitions.length)];
       if (where === undefined) return;
       const origins: Origin[] = [];

@@ -49,7 +49,7 @@ export class Sender {
     const world = cluster.client(name);
     const client = new Client(world, { bootstrapServers: cluster.bootstrapServers });
     const producer = client.producer(producerOptions);
-    for (let number = 0; !this.#context.isOver; ) {
+    for (let number = 0; !this.#context.isOver;) {
       const burst = 1 + this.#random.integer(burstMax);
       for (let index = 0; index < burst; index += 1) {
         const where = partitions[this.#random.integer(partitions.length)];

@@ -9,7 +9,7 @@ import * as wire from '@odradek/wire/definitions';
 import { allMessages, arbitraryMessage } from '@odradek/wire/samples';
 import { type Connection, MemoryDisk, type World } from '@odradek/world';
 import { nodeWorld } from '@odradek/world/node';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Broker } from '../broker.ts';
 import { standaloneSettings } from '../config/standalone.ts';
 
@@ -31,14 +31,15 @@ async function startBroker(failures: string[]): Promise<{ broker: Broker; world:
 }
 
 /** Valid requests of all kinds, as they go over the wire. */
-function validFrames(seed: number): Buffer[] {
+async function validFrames(seed: number): Promise<Buffer[]> {
   const requests = allMessages().filter(({ definition }) => definition.type === 'request');
-  return requests.flatMap(({ definition, version }) => {
-    const [sample] = fc.sample(arbitraryMessage(definition, version), { numRuns: 1, seed });
+  const frames = requests.map(async ({ definition, version }) => {
+    const [sample] = await fc.sample(arbitraryMessage(definition, version), { numRuns: 1, seed });
     if (sample === undefined) return [];
     const head = { correlationId: seed, clientId: 'damaged' };
     return [Buffer.concat(encodeRequestFrame(definition, version, head, sample))];
   });
+  return (await Promise.all(frames)).flat();
 }
 
 interface Damaged {
@@ -122,7 +123,7 @@ suite('corrupt requests', () => {
       state = (Math.imul(state, 1103515245) + 12345) >>> 0;
       return Math.floor((state / 2 ** 32) * below);
     };
-    const valid = [1, 2].flatMap(validFrames);
+    const valid = [...(await validFrames(1)), ...(await validFrames(2))];
     assert.ok(valid.length > 300);
     const frames = Array.from({ length: frameCount }, () =>
       damaged(valid[draw(valid.length)] ?? Buffer.alloc(12), draw),

@@ -12,7 +12,7 @@ import { arbitraryMessage } from '@odradek/wire/samples';
 import { MemoryDisk, type ReportFields, type World } from '@odradek/world';
 import { nodeWorld } from '@odradek/world/node';
 import { freePorts } from '@odradek/world/testing/free-ports';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Broker } from '../broker.ts';
 import { standaloneSettings } from '../config/standalone.ts';
 import { handlers } from './handlers.ts';
@@ -176,7 +176,7 @@ suite('each version of each API', () => {
       const isForClients = api.listeners.includes('broker');
       const at = isForClients ? port : controllerPort;
       for (let version = lowest; version <= highest; version++) {
-        const samples = fc.sample(arbitraryMessage(request, version), {
+        const samples = await fc.sample(arbitraryMessage(request, version), {
           numRuns: samplesPerVersion,
           seed: apiKey * 100 + version,
         });

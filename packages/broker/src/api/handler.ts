@@ -19,11 +19,7 @@ import type { Operation, Permission, ResourceType } from './permission.ts';
  * expects no answer (Produce with acks=0).
  */
 export type Result<Answer> =
-  | Answer
-  | undefined
-  | Promise<Answer | undefined>
-  | Later<Answer>
-  | Later<Answer | undefined>;
+  Answer | undefined | Promise<Answer | undefined> | Later<Answer> | Later<Answer | undefined>;
 
 /**
  * Runs before the handler if an authorizer is configured: passes on the part of the request that is

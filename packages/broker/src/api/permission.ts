@@ -18,12 +18,7 @@ export type Operation =
   | 'TwoPhaseCommit';
 
 export type ResourceType =
-  | 'Topic'
-  | 'Group'
-  | 'Cluster'
-  | 'TransactionalId'
-  | 'DelegationToken'
-  | 'User';
+  'Topic' | 'Group' | 'Cluster' | 'TransactionalId' | 'DelegationToken' | 'User';
 
 /** Such as `Read Group`. */
 export type Permission = `${Operation} ${ResourceType}`;

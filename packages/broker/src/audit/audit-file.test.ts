@@ -23,7 +23,7 @@ function fileOf(disk: Disk, { linesMax = 1000, countMax = 3 } = {}): AuditFile {
 }
 
 async function writeAll(file: AuditFile, lines: readonly AuditLine[]): Promise<void> {
-  for (let at = 0; at < lines.length; ) at += await file.write(lines.slice(at));
+  for (let at = 0; at < lines.length;) at += await file.write(lines.slice(at));
 }
 
 function numbersIn(disk: Disk, name: string): number[] | undefined {

@@ -4,8 +4,8 @@ import { anyCharacter } from '@odradek/wire/samples';
 import * as fc from 'fast-check';
 import { auditLine } from './audit-line.ts';
 
-test('an audit line is one JSON object of limited size, whatever a client sends', () => {
-  fc.assert(
+test('an audit line is one JSON object of limited size, whatever a client sends', async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: anyCharacter, maxLength: 600, size: 'max' }), (text) => {
       const { bytes } = auditLine(1, 0, {
         event: 'refusal',

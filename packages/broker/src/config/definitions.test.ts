@@ -114,9 +114,9 @@ suite('config definitions', () => {
     ]);
   });
 
-  test('accept or refuse any text, and parse printed values to the same value', () => {
+  test('accept or refuse any text, and parse printed values to the same value', async () => {
     const text = fc.oneof(fc.string(), fc.integer().map(String), fc.double().map(String));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.constantFrom(...all), text, ([name, definition], given) => {
         try {
           const read = readValue(name, definition, given);

@@ -87,8 +87,8 @@ function reread(entry: GroupEntry): GroupEntry | undefined {
 }
 
 suite('group records', () => {
-  test('encode and decode every entry', () => {
-    fc.assert(
+  test('encode and decode every entry', async () => {
+    await fc.assert(
       fc.property(fc.oneof(offsetCommit, groupMetadata), (entry) => {
         assert.deepEqual(reread(entry), entry);
       }),
@@ -167,14 +167,14 @@ suite('group records', () => {
     assert.equal(decodeGroupEntry(Buffer.from([0]), null), undefined);
   });
 
-  test('encode and decode consumer and share groups', () => {
-    fc.assert(
+  test('encode and decode consumer and share groups', async () => {
+    await fc.assert(
       fc.property(anyModernEntry, (entry) => assert.deepEqual(reread(entry), entry)),
       { numRuns: 1_000 },
     );
   });
 
-  test('throw only MalformedMessage if they are damaged', () => {
+  test('throw only MalformedMessage if they are damaged', async () => {
     const record = fc
       .oneof(offsetCommit, groupMetadata, anyModernEntry, anyStreamsEntry)
       .map(encodeGroupEntry);
@@ -184,7 +184,7 @@ suite('group records', () => {
       for (const [at, byte] of changes) if (at < copy.length) copy[at] = byte;
       return copy;
     };
-    fc.assert(
+    await fc.assert(
       fc.property(record, change, change, fc.nat(120), ({ key, value }, keys, values, size) => {
         try {
           const entry = decodeGroupEntry(

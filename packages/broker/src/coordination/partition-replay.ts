@@ -76,7 +76,7 @@ export class PartitionReplay<Entry> {
     if (damage !== undefined) throw new DamagedLog(damage);
     if (error !== errorCode.NONE) throw new Error(`reading at ${this.#offset} failed: ${error}`);
     const before = this.#offset;
-    for (let at = 0; ; ) {
+    for (let at = 0; ;) {
       const size = wholeBatchSize(records, at, records.length);
       if (size <= 0) break;
       this.#batch(records, at);

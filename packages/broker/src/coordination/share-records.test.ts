@@ -68,11 +68,11 @@ suite('a record of share state', () => {
     assert.equal(shareRecords.decode(null, value), undefined);
   });
 
-  test('throws MalformedMessage if it is damaged', () => {
+  test('throws MalformedMessage if it is damaged', async () => {
     const [snapshot] = written;
     const bytes = Buffer.from(snapshot?.value ?? '', 'hex');
     const keyBuffer = Buffer.from(`0000${keyBytes}`, 'hex');
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(bytes.length - 1), fc.nat(255), fc.nat(bytes.length), (at, byte, cut) => {
         const damaged = Buffer.from(bytes.subarray(0, cut));
         if (at < damaged.length) damaged[at] = byte;

@@ -231,8 +231,8 @@ suite('records of streams groups', () => {
     assert.deepEqual(entry.value?.assigned.active, owned({ 0: { 1: 7 } }));
   });
 
-  test('encode and decode every entry', () => {
-    fc.assert(
+  test('encode and decode every entry', async () => {
+    await fc.assert(
       fc.property(anyStreamsEntry, (entry) => {
         const { key, value } = encodeGroupEntry(entry);
         assert.deepEqual(

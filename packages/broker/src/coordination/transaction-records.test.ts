@@ -45,8 +45,8 @@ function again(entry: TransactionEntry, version: 0 | 1): TransactionEntry | unde
 }
 
 suite('a record of a transaction', () => {
-  test('is encoded and decoded in version 1', () => {
-    fc.assert(
+  test('is encoded and decoded in version 1', async () => {
+    await fc.assert(
       fc.property(name, transaction, (transactionalId, value) => {
         const entry = { transactionalId, value };
         assert.deepEqual(again(entry, 1), entry);
@@ -54,8 +54,8 @@ suite('a record of a transaction', () => {
     );
   });
 
-  test('has no fields of KIP-890 in version 0', () => {
-    fc.assert(
+  test('has no fields of KIP-890 in version 0', async () => {
+    await fc.assert(
       fc.property(name, transaction, (transactionalId, value) => {
         const known = { ...value, previousProducerId: -1, nextProducerId: -1, clientVersion: 0 };
         assert.deepEqual(again({ transactionalId, value }, 0), { transactionalId, value: known });
@@ -108,8 +108,8 @@ suite('a record of a transaction', () => {
     assert.deepEqual(again(entry, 1), entry);
   });
 
-  test('has the version for the cluster’s feature level', () => {
-    const value = fc.sample(transaction, 1)[0]!;
+  test('has the version for the cluster’s feature level', async () => {
+    const value = (await fc.sample(transaction, { numRuns: 1 }))[0]!;
     for (const [level, version] of [
       [0, 0],
       [1, 1],

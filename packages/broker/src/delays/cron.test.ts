@@ -1,7 +1,7 @@
 /// <reference lib="esnext.temporal" />
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Cron, CronError } from './cron.ts';
 
 const MINUTE_MS = 60_000;
@@ -49,7 +49,7 @@ test('fields have lists, ranges, steps and names, and a day or a weekday is enou
 });
 
 // Temporal's default is the same rule: a skipped time moves forward, and of a repeated one the first counts.
-test('around changes of summer time, the times are those of Temporal', () => {
+test('around changes of summer time, the times are those of Temporal', async () => {
   const zone = fc.constantFrom(
     'Europe/Prague',
     'America/New_York',
@@ -94,5 +94,5 @@ test('around changes of summer time, the times are those of Temporal', () => {
         assert.equal(cron.after(time), Math.min(...[...expected].filter((each) => each > time)));
     },
   );
-  fc.assert(property, { numRuns: 60 });
+  await fc.assert(property, { numRuns: 60 });
 });

@@ -70,7 +70,7 @@ export class Cron {
     const offsets = this.#offsetsAround(timeMs);
     let best = Infinity;
     for (const offset of offsets) {
-      for (let local = timeMs + offset, isFound = false; !isFound; ) {
+      for (let local = timeMs + offset, isFound = false; !isFound;) {
         local = this.#nextLocal(local);
         const { times, isSkipped } = this.#timesOf(local);
         const later = times.filter((time) => time > timeMs);

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BatchBuilder, type NewRecord, type RecordView, readRecords } from '@odradek/wire/records';
 import { isLongRun } from '@odradek/world/testing/run-length';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { StagedLog } from './staged-log.ts';
 import { ownRecordsOf, Timeline } from './timeline.ts';
 
@@ -226,11 +226,11 @@ const action: fc.Arbitrary<Action> = fc.oneof(
   ...[plain('restart', 8), plain('delete', 16), plain('open', 4), plain('close', 12)],
 );
 
-test('each record arrives once and not early, unless it is cancelled, and a schedule fires once for each time', () => {
+test('each record arrives once and not early, unless it is cancelled, and a schedule fires once for each time', async () => {
   const property = fc.property(fc.array(action, { maxLength: 200, size: 'max' }), (actions) => {
     const history = new History();
     for (const each of actions) history.apply(each);
     history.check();
   });
-  fc.assert(property, { numRuns: isLongRun ? 5000 : 200 });
+  await fc.assert(property, { numRuns: isLongRun ? 5000 : 200 });
 });

@@ -116,7 +116,7 @@ export class WaitingRecords {
   #read(offsets: readonly number[], bytesMax: number): Entry[] | undefined {
     const entries: Entry[] = [];
     const to = (offsets.at(-1) ?? 0) + 1;
-    for (let bytes = 0; entries.length < offsets.length; ) {
+    for (let bytes = 0; entries.length < offsets.length;) {
       const count = entries.length;
       this.#log.read(offsets[count] ?? 0, to, (record) => {
         if (record.offset !== offsets[entries.length]) return;

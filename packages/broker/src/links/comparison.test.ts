@@ -9,7 +9,7 @@ import {
   Compression,
 } from '@odradek/wire/records';
 import { batchesIn } from '@odradek/wire/stored-batches';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type BatchLog, divergedOffsetOf } from './comparison.ts';
 import { continuing, DamagedBatch, wholeBatches } from './copied-batches.ts';
 import { batchesFrom } from './other-batches.ts';
@@ -39,7 +39,7 @@ function logOf(batches: readonly Buffer[], startOffset: number, endOffset: numbe
 test('two logs differ from where their writers do', async () => {
   const cases = fc.record({ common: sizes, own: sizes, theirs: sizes, isCopy: fc.boolean() });
   await fc.assert(
-    fc.asyncProperty(cases, async ({ common, own, theirs, isCopy }) => {
+    fc.property(cases, async ({ common, own, theirs, isCopy }) => {
       const fork = sum(common);
       const logWith = (writer: string, counts: readonly number[]) =>
         logOf(
@@ -62,7 +62,7 @@ test('a copy has not diverged because either side has compacted or deleted recor
     ...{ isOwn: fc.boolean(), isTheirs: fc.boolean() },
   });
   await fc.assert(
-    fc.asyncProperty(fc.array(batch), fc.nat(), fc.nat(), async (kept, one, other) => {
+    fc.property(fc.array(batch), fc.nat(), fc.nat(), async (kept, one, other) => {
       const counts = kept.map(({ count }) => count);
       const all = batchesOf('both', 0, counts);
       const end = sum(counts.slice(0, one % (counts.length + 1)));
@@ -86,7 +86,7 @@ test('equal records in other batches are no difference, unless batches must be k
     isCompacted: fc.boolean(),
   });
   await fc.assert(
-    fc.asyncProperty(cases, async ({ common, own, theirs, more, isCompacted }) => {
+    fc.property(cases, async ({ common, own, theirs, more, isCompacted }) => {
       const fork = sum(common);
       const ownBatches = [...batchesOf('both', 0, common), ...batchesOf('own', fork, own)];
       const end = fork + sum(theirs) + more;
@@ -156,8 +156,8 @@ test("copying goes on from the middle of a source's batch, if that has the last 
   assert.throws(() => batchesFrom(damaged, end), DamagedBatch);
 });
 
-test('what is appended has no gap and no cut batch, and all whole batches with their bytes', () => {
-  fc.assert(
+test('what is appended has no gap and no cut batch, and all whole batches with their bytes', async () => {
+  await fc.assert(
     fc.property(sizes, fc.array(fc.boolean()), fc.nat(30), (counts, isGone, cutBytes) => {
       const sent = batchesOf('source', 3, counts).filter((_, index) => isGone[index] !== true);
       const cut = batchesOf('source', 99, [1])[0]?.subarray(0, cutBytes) ?? Buffer.of();

@@ -57,7 +57,7 @@ export async function agreeFrom(comparison: Comparison, offset: number): Promise
 /** Whether compaction has removed any record from `offset` on. */
 export async function hasGapsFrom(log: BatchLog, offset: number): Promise<boolean> {
   const cursor = new BatchCursor(log);
-  for (let next = offset; next < log.endOffset; ) {
+  for (let next = offset; next < log.endOffset;) {
     const batch = await cursor.from(next);
     if (batch === undefined) return true;
     const count =
@@ -99,7 +99,7 @@ class LogPair {
   /** Passes over the batches that only one log has, since compaction may have removed them from the other. */
   async firstPair(fromOffset: number, toOffset: number): Promise<Pair | undefined> {
     const { isCompacted: cleanupCompact, source, keepsBatches = false } = this.#comparison;
-    for (let offset = Math.max(fromOffset, source.startOffset); offset < toOffset; ) {
+    for (let offset = Math.max(fromOffset, source.startOffset); offset < toOffset;) {
       const own = await this.#own.from(offset);
       if (own === undefined || batchBaseOffset(own, 0) >= toOffset) return undefined;
       const theirs = await this.#source.from(Math.max(offset, batchBaseOffset(own, 0)));
@@ -122,7 +122,7 @@ class LogPair {
     if (endOffset > source.endOffset) return 'different';
     const fromOffset = Math.max(batchBaseOffset(own, 0), source.startOffset);
     const theirs: Buffer[] = [];
-    for (let next = fromOffset; next < endOffset; ) {
+    for (let next = fromOffset; next < endOffset;) {
       const batch = await this.#source.from(next);
       if (batch === undefined || batchBaseOffset(batch, 0) >= endOffset) break;
       theirs.push(batch);
@@ -148,7 +148,7 @@ class BatchCursor {
 
   /** The first batch with records that ends at `offset` or later. */
   async from(offset: number): Promise<Buffer | undefined> {
-    for (let next = Math.max(offset, this.#log.startOffset); next < this.#log.endOffset; ) {
+    for (let next = Math.max(offset, this.#log.startOffset); next < this.#log.endOffset;) {
       if (next < this.#fromOffset || next >= this.#toOffset) {
         this.#batches = [...batchesIn(await this.#log.read(next))];
         this.#fromOffset = next;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type BrokerControlState,
   BrokerSessions,
@@ -152,8 +152,8 @@ suite('a broker’s session', () => {
     assert.equal(heard.nextEndMs(), 1000 + timeoutMs);
   });
 
-  test('never expires while heartbeats arrive regularly', () => {
-    fc.assert(
+  test('never expires while heartbeats arrive regularly', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 50, max: 4000 }),
         fc.array(fc.double({ min: 0.5, max: 2, noNaN: true }), { minLength: 1, maxLength: 50 }),

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Histogram } from './histogram.ts';
 
 suite('a histogram', () => {
@@ -8,9 +8,9 @@ suite('a histogram', () => {
     assert.equal(new Histogram().quantile(0.99, 0), 0);
   });
 
-  test('is at most a step off, whatever the values', () => {
+  test('is at most a step off, whatever the values', async () => {
     const values = fc.array(fc.double({ min: 0, max: 1e6, noNaN: true }), { minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(values, fc.double({ min: 0, max: 1, noNaN: true }), (recorded, part) => {
         const histogram = new Histogram();
         for (const value of recorded) histogram.record(value, 10);

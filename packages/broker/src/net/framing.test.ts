@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BufferPool } from './buffer-pool.ts';
 import { FrameReader } from './framing.ts';
 
@@ -30,8 +30,8 @@ function framesOf(stream: Buffer, cuts: readonly number[], bytesMax = 1 << 24): 
 }
 
 suite('frames', () => {
-  test('come out whole and in order, wherever the stream is cut', () => {
-    fc.assert(
+  test('come out whole and in order, wherever the stream is cut', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.uint8Array({ minLength: 8, maxLength: 300 }), { maxLength: 12 }),
         fc.array(fc.nat(4000)),
@@ -50,7 +50,7 @@ suite('frames', () => {
     );
   });
 
-  test('are read to their place where they are large, and come out the same', () => {
+  test('are read to their place where they are large, and come out the same', async () => {
     const sizes = fc.oneof(
       fc.integer({ min: 8, max: 300 }),
       fc.integer({ min: 8, max: 5_000_000 }),
@@ -75,7 +75,7 @@ suite('frames', () => {
       }
       assert.deepEqual(found, bodies);
     });
-    fc.assert(played, { numRuns: 30 });
+    await fc.assert(played, { numRuns: 30 });
   });
 
   test('of several megabytes grow with what comes', () => {

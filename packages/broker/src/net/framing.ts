@@ -134,7 +134,7 @@ export class FrameReader {
     this.#wasLarge = false;
     const copy = Buffer.allocUnsafe(to - from);
     chunk.copy(copy, 0, from, to);
-    for (let at = 0; at < copy.length; ) {
+    for (let at = 0; at < copy.length;) {
       const frameBytes = int32At(copy, at);
       this.#onFrame(copy.subarray(at + 4, at + 4 + frameBytes), false);
       at += 4 + frameBytes;

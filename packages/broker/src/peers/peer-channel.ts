@@ -37,8 +37,7 @@ interface PeerAnswer<Response extends MessageDefinition> {
 
 /** The body, or a function that creates it for the negotiated version. */
 export type PeerBody<Request extends MessageDefinition> =
-  | Encodable<Request>
-  | ((version: number) => Encodable<Request>);
+  Encodable<Request> | ((version: number) => Encodable<Request>);
 
 interface PeerChannelOptions {
   /** The name in messages. */

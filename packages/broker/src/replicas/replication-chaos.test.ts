@@ -157,7 +157,7 @@ class Chaos {
 
 function valuesIn(replica: Replica, from: number, upTo: number): Map<number, string> {
   const values = new Map<number, string>();
-  for (let offset = from; offset < upTo; ) {
+  for (let offset = from; offset < upTo;) {
     const { records } = replica.log.read(offset, { bytesMax: 1 << 20, upTo, minOneBatch: true });
     if (records.length === 0) break;
     for (const record of readRecords(records)) {

@@ -17,7 +17,7 @@ async function started(seed: number, brokers = 3, more: Record<string, string> =
 
 function valuesIn(replica: Replica, upTo = replica.endOffset): string[] {
   const values: string[] = [];
-  for (let offset = replica.logStartOffset; offset < upTo; ) {
+  for (let offset = replica.logStartOffset; offset < upTo;) {
     const { records } = replica.log.read(offset, { bytesMax: 1 << 20, upTo, minOneBatch: true });
     if (records.length === 0) break;
     for (const record of readRecords(records)) {

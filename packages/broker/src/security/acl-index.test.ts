@@ -8,7 +8,7 @@ import {
   aclPermission,
   aclResourceType,
 } from '@odradek/machines/cluster';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type AclEntry, AclIndex, type Action, type Asker } from './acl-index.ts';
 
 const { LITERAL, PREFIXED } = aclPatternType;
@@ -70,8 +70,8 @@ const entries = fc
   );
 
 suite('an index of access control entries', () => {
-  test('decides like a search through all entries', () => {
-    fc.assert(
+  test('decides like a search through all entries', async () => {
+    await fc.assert(
       fc.property(
         entries,
         fc.array(fc.nat(11)),
@@ -118,7 +118,7 @@ suite('an index of access control entries', () => {
     }
   });
 
-  test('matches subnets as Node’s list of blocked addresses does', () => {
+  test('matches subnets as Node’s list of blocked addresses does', async () => {
     const v4 = fc.array(fc.constantFrom(0, 1, 128, 255), { minLength: 4, maxLength: 4 });
     const v6 = fc.array(fc.constantFrom('0', '8001'), { minLength: 8, maxLength: 8 });
     const cases = fc.oneof(
@@ -127,7 +127,7 @@ suite('an index of access control entries', () => {
     );
     const action = { resourceType: TOPIC, resourceName: 'a', operation: aclOperation.READ };
     const entry = { ...action, patternType: LITERAL, principal: 'User:*', permissionType: ALLOW };
-    fc.assert(
+    await fc.assert(
       fc.property(cases, ([family, network, address, length]) => {
         const separator = family === 'ipv4' ? '.' : ':';
         const [base, clientAddress] = [network.join(separator), address.join(separator)];
@@ -169,9 +169,9 @@ suite('an index of access control entries', () => {
     }
   });
 
-  test('reports whether an operation is allowed on some resource', () => {
+  test('reports whether an operation is allowed on some resource', async () => {
     const names = ['a', 'ab', 'abc', 'b', 'aa', 'abq', 'aq', 'bq', 'q', '*q', 'abcq', 'aaq'];
-    fc.assert(
+    await fc.assert(
       fc.property(entries, principal, fc.constantFrom(3, 4), (all, who, what) => {
         const index = new AclIndex();
         for (const entry of all) index.add(entry);

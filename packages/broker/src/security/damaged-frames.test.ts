@@ -21,7 +21,7 @@ import { allMessages, arbitraryMessage } from '@odradek/wire/samples';
 import type { Address, ClientTls, Network } from '@odradek/world';
 import { exampleCertificates } from '@odradek/world/contract';
 import { nodeWorld } from '@odradek/world/node';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Broker } from '../broker.ts';
 import { standaloneSettings } from '../config/standalone.ts';
 import { type RunningBroker, startBroker } from '../main.ts';
@@ -130,15 +130,19 @@ const scramFirst = { authBytes: Buffer.from('n,,n=ann,r=abcdef') };
 const ofSasl = [...login, frame(wire.saslAuthenticate.request, 2, scramFirst)];
 
 /** A request of each API in each version; of those that only controllers serve, one in all. */
-function requestsOfAll(): readonly Buffer[] {
+async function requestsOfAll(): Promise<readonly Buffer[]> {
   const requests = allMessages().filter(
     ({ definition: { type, listeners, name } }) =>
       type === 'request' && (listeners.includes('broker') || name === 'VoteRequest'),
   );
-  return requests.flatMap(({ definition, version }) => {
-    const [sample] = fc.sample(arbitraryMessage(definition, version), { numRuns: 1, seed: 7 });
+  const frames = requests.map(async ({ definition, version }) => {
+    const [sample] = await fc.sample(arbitraryMessage(definition, version), {
+      numRuns: 1,
+      seed: 7,
+    });
     return sample === undefined ? [] : [frame(definition, version, sample)];
   });
+  return (await Promise.all(frames)).flat();
 }
 
 /** Up to three bytes other than they were; more often in the body, which is looked at last. */
@@ -299,7 +303,7 @@ async function throwAll(
   progress: (sent: number) => void = () => {},
 ): Promise<string> {
   const draw = drawing(20261124);
-  const valid = [...requestsOfAll(), ...ofSasl];
+  const valid = [...(await requestsOfAll()), ...ofSasl];
   let [connections, sent] = [0, 0];
   const one = async (): Promise<void> => {
     while (sent < count) {

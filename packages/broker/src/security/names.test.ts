@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import { PropertyError } from '@odradek/client/connection';
 import { parseLogins } from '@odradek/client/credentials';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ConfigError } from '../config/config-error.ts';
 import { cipherName, parseJaas } from './credential-readers.ts';
 import { PrincipalMapping } from './principal-mapping.ts';
@@ -59,8 +59,8 @@ suite('JAAS logins', () => {
     }
   });
 
-  test('with arbitrary text are parsed or throw a ConfigError', () => {
-    fc.assert(
+  test('with arbitrary text are parsed or throw a ConfigError', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom(...'ab="\'; \\\n') }), (text) => {
         try {
           parseJaas(text);

@@ -52,7 +52,7 @@ export function sliceFor(records: Buffer, acquired: readonly AcquiredRecords[]):
   const lastOffset = acquired.at(-1)?.lastOffset ?? 0;
   let from = 0;
   let to = 0;
-  for (let at = 0; at < records.length; ) {
+  for (let at = 0; at < records.length;) {
     const baseOffset = batchBaseOffset(records, at);
     if (baseOffset > lastOffset) break;
     if (baseOffset <= firstOffset) from = at;

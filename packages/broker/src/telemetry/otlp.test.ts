@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { writeMetrics } from '../testing/otlp-writer.ts';
 import { MalformedMetrics, readMetrics } from './otlp.ts';
 
@@ -46,7 +46,7 @@ suite('OTLP metrics', () => {
     assert.deepEqual([...readMetrics(Buffer.alloc(0))], []);
   });
 
-  test('throw only MalformedMetrics if they are damaged', () => {
+  test('throw only MalformedMetrics if they are damaged', async () => {
     const good = writeMetrics([
       { name: 'a.gauge', value: 1.5, attributes: { topic: 'orders' } },
       { name: 'a.count', value: 7n, kind: 'delta' },
@@ -61,7 +61,7 @@ suite('OTLP metrics', () => {
     for (let length = 0; length < good.length; length++) read(good.subarray(0, length));
     assert.throws(() => [...readMetrics(good.subarray(0, 20))], MalformedMetrics);
     const damage = fc.array(fc.tuple(fc.nat(good.length - 1), fc.nat(255)), { minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(damage, (changes) => {
         const bytes = Buffer.from(good);
         for (const [at, byte] of changes) bytes[at] = byte;
@@ -69,6 +69,8 @@ suite('OTLP metrics', () => {
       }),
       { numRuns: 2000 },
     );
-    fc.assert(fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => read(Buffer.from(bytes))));
+    await fc.assert(
+      fc.property(fc.uint8Array({ maxLength: 200 }), (bytes) => read(Buffer.from(bytes))),
+    );
   });
 });

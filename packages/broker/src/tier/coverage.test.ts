@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Coverage } from './coverage.ts';
 import type { RemoteSegment } from './layout.ts';
 
-test('each offset is served by the last segment that has it', () => {
+test('each offset is served by the last segment that has it', async () => {
   const ranges = fc.array(fc.tuple(fc.nat(30), fc.nat(10)));
   const property = fc.property(ranges, (all) => {
     const coverage = new Coverage();
@@ -20,5 +20,5 @@ test('each offset is served by the last segment that has it', () => {
       assert.equal(coverage.endFrom(offset), expected.indexOf(undefined, offset));
     }
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

@@ -149,7 +149,7 @@ export class RemoteReader implements RemoteRecords {
   async *#pieces(): AsyncGenerator<Piece> {
     const catalog = this.#catalog;
     const { replica } = catalog;
-    for (let offset = replica.logStartOffset; offset < replica.log.logStartOffset; ) {
+    for (let offset = replica.logStartOffset; offset < replica.log.logStartOffset;) {
       const piece =
         catalog.known?.coverage.at(offset) ?? (await catalog.reload()).coverage.at(offset);
       if (piece !== undefined) yield piece;

@@ -52,7 +52,7 @@ export class TieredReplica {
     if (this.#isWorking) return;
     this.#isWorking = true;
     try {
-      for (let hasMore = true; hasMore; ) hasMore = await this.#round();
+      for (let hasMore = true; hasMore;) hasMore = await this.#round();
     } catch (error) {
       this.#failed(error);
     } finally {

@@ -54,7 +54,7 @@ export class Upload {
     const { store, throttles, counts } = this.#context;
     const { layout } = this.#catalog;
     await store.put(layout.pending(this.pending), NOTHING);
-    for (let memory = NOTHING; ; ) {
+    for (let memory = NOTHING; ;) {
       const { bytes, ...part } = await this.#readPart(memory);
       if (part.size === 0) break;
       await store.put(layout.part(this.pending.id, part.number), bytes.subarray(0, part.size));

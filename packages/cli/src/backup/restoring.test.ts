@@ -8,7 +8,7 @@ import { type BackupJob, checkRestore, planRestore, runRestore } from '@odradek/
 import { BatchBuilder, ControlType, transactionMarkerBatch } from '@odradek/wire/records';
 import { fillers } from '@odradek/wire/stored-batches';
 import { eventually, until } from '@odradek/world/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { clientOptionsOf } from '../connecting/client.ts';
 import { bulk, newFolder, Site } from '../testing/backup-scene.ts';
 import { run } from '../testing/stage.ts';
@@ -54,7 +54,7 @@ test('any history of transactions, deletions and backups comes back as its commi
     minLength: 30,
     maxLength: 50,
   });
-  for (const [index, steps] of fc.sample(history, { seed: 35, numRuns: 8 }).entries()) {
+  for (const [index, steps] of (await fc.sample(history, { seed: 35, numRuns: 8 })).entries()) {
     const [url, site, restored] = [newFolder(), await Site.start(t), await Site.start(t)];
     const configs = { 'message.timestamp.type': index % 2 === 0 ? 'CreateTime' : 'LogAppendTime' };
     await site.admin.createTopics([{ name: 't', configs }]);

@@ -34,7 +34,7 @@ export class LogFile {
   /** Returns the batches between two positions. Stops at an incomplete batch. */
   *batches(from = 0, end: number = this.size): Generator<FoundBatch, void, undefined> {
     const limit = Math.min(end, this.size);
-    for (let position = from; position + HEAD_SIZE <= limit; ) {
+    for (let position = from; position + HEAD_SIZE <= limit;) {
       this.#fill(position, Math.min(READ_AHEAD, this.size - position));
       let at = position - this.#start;
       const length = this.#buffer.readInt32BE(at + BATCH_PREFIX_SIZE - 4);

@@ -1,9 +1,9 @@
 // Which runtimes can run the command. In the syntax of Node 12, like everything that runs before the check.
 
 /** What `engines` of the command's package names. */
-export const NODE_NEEDED = '24.12';
+export const NODE_NEEDED = '26.10';
 /** Installed where the machine's Node is older. The same as a checkout uses. */
-export const NODE_OWN = '26.10.0';
+export const NODE_OWN = '26.15.1';
 /** The oldest whose npm can install the own Node and a checkout's workspaces. */
 const NODE_LAUNCHING = '18.0';
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseYaml, YamlError, type YamlNode } from './yaml.ts';
 
 function plain(node: YamlNode): unknown {
@@ -64,8 +64,8 @@ test('a mistake has its line, and quotes no value', () => {
   }
 });
 
-test('reads any JSON, and refuses other texts only with its own error', () => {
-  fc.assert(
+test('reads any JSON, and refuses other texts only with its own error', async () => {
+  await fc.assert(
     fc.property(
       fc.dictionary(
         fc.string().filter((key) => key !== '<<'),
@@ -75,7 +75,7 @@ test('reads any JSON, and refuses other texts only with its own error', () => {
     ),
   );
   const unit = fc.constantFrom(...'a- :\n\n  #"\'[]{},&*|>\\\t'.split(''));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.string({ unit, maxLength: 30 }), (text) => {
       try {
         assert.ok(Array.isArray(parseYaml(text)));

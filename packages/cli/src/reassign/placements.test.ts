@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import type { TopicDescription } from '@odradek/client';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { CommandFailure, UsageMistake } from '../process/failure.ts';
 import { brokerIds, namesDirectory, readPlan, spread } from './placements.ts';
 
@@ -18,11 +18,11 @@ function topicOf(placements: readonly (readonly number[])[]): TopicDescription {
 }
 
 suite('spreading topics over brokers', () => {
-  test('is even, and keeps the replication factor', () => {
+  test('is even, and keeps the replication factor', async () => {
     const replicas = fc.uniqueArray(fc.integer({ min: 1, max: 6 }), { minLength: 1, maxLength: 3 });
     const brokers = fc.uniqueArray(fc.integer({ min: 1, max: 9 }), { minLength: 3, maxLength: 6 });
     const topics = fc.array(replicas, { minLength: 1, maxLength: 20, size: 'max' });
-    fc.assert(
+    await fc.assert(
       fc.property(topics, brokers, (before, ids) => {
         const after = spread([topicOf(before)], ids);
         const total = before.flat().length;

@@ -30,8 +30,7 @@ export interface AskOptions {
 
 /** The request's body, or a function that creates it for an API version. */
 export type BodyOf<Request extends MessageDefinition> =
-  | Encodable<Request>
-  | ((version: number) => Encodable<Request>);
+  Encodable<Request> | ((version: number) => Encodable<Request>);
 
 /** A producer or consumer, which `close` closes. */
 interface ClusterUser {

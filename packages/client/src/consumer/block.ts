@@ -162,7 +162,7 @@ function layOut(buffer: Buffer, { offset, aborted, topic, partition }: BlockOpti
   let nextOffset = -1;
   let leaderEpoch = -1;
   let at = 0;
-  for (let size = wholeBatchSize(buffer, at, buffer.length); size !== 0; ) {
+  for (let size = wholeBatchSize(buffer, at, buffer.length); size !== 0;) {
     if (size < 0) throw new ProtocolError(`invalid batch in ${topic}-${partition}`);
     const lastOffset = lastOffsetAt(buffer, at);
     nextOffset = lastOffset + 1;

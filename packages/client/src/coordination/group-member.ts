@@ -115,7 +115,7 @@ export class GroupMember {
 
   async #run(): Promise<void> {
     const { world, settings } = this.#cluster;
-    for (let failures = 0; !this.#closing.signal.aborted; ) {
+    for (let failures = 0; !this.#closing.signal.aborted;) {
       this.#pause = new AbortController();
       let pauseMs = this.#options.heartbeatIntervalMs;
       try {

@@ -39,7 +39,7 @@ type Token = { readonly type: 'word' | 'mark'; readonly text: string };
 export function parseJaas(text: string): readonly JaasEntry[] {
   const tokens = tokensOf(text, tokenForm);
   const entries: JaasEntry[] = [];
-  for (let at = 0; at < tokens.length; ) at = readEntry(tokens, at, entries);
+  for (let at = 0; at < tokens.length;) at = readEntry(tokens, at, entries);
   return entries;
 }
 
@@ -47,7 +47,7 @@ export function parseJaas(text: string): readonly JaasEntry[] {
 export function parseLogins(text: string): ReadonlyMap<string, readonly JaasEntry[]> {
   const tokens = tokensOf(text, fileTokenForm);
   const logins = new Map<string, readonly JaasEntry[]>();
-  for (let at = 0; at < tokens.length; ) {
+  for (let at = 0; at < tokens.length;) {
     const name = wordAt(tokens, at);
     if (name === undefined || !isMark(tokens[at + 1], '{')) {
       throw new PropertyError('a login begins with its name and an opening brace');

@@ -139,7 +139,7 @@ function identityOf(contents: Contents, keyPassword: string | undefined): TlsIde
     throw new PropertyError('No certificate belongs to the private key');
   }
   const chain = [own];
-  for (let last = own; chain.length <= certificates.length; ) {
+  for (let last = own; chain.length <= certificates.length;) {
     const issuer = certificates.find((one) => !chain.includes(one) && last.checkIssued(one));
     if (issuer === undefined) break;
     chain.push(issuer);

@@ -98,12 +98,7 @@ export interface MemberDescription {
 }
 
 export type ConsumerGroupState =
-  | 'Unknown'
-  | 'PreparingRebalance'
-  | 'CompletingRebalance'
-  | 'Stable'
-  | 'Dead'
-  | 'Empty';
+  'Unknown' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Dead' | 'Empty';
 
 export interface GroupDescription {
   groupId: string;

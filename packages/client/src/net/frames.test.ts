@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ProtocolError } from '../errors/errors.ts';
 import { FrameReader } from './frames.ts';
 
 suite('frames', () => {
-  test('are complete, however the stream is split', () => {
+  test('are complete, however the stream is split', async () => {
     const payload = fc.uint8Array({ minLength: 4, maxLength: 50 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.array(payload, { maxLength: 8 }),
         fc.array(fc.nat(60), { maxLength: 30 }),
@@ -48,7 +48,7 @@ suite('frames', () => {
       const head = Buffer.alloc(4);
       head.writeInt32BE(payload.length, 0);
       reader.push(head);
-      for (let at = 0; at < payload.length; ) {
+      for (let at = 0; at < payload.length;) {
         const { room } = reader;
         const target = room ?? Buffer.alloc(30_000);
         const count = payload.copy(target, 0, at, at + 50_000);

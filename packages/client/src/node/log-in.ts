@@ -5,8 +5,7 @@ import type { SaslSettings } from '../security/options.ts';
 import { Client, type NodeClientOptions } from './client.ts';
 
 export type Login =
-  | { readonly username: string; readonly password: string }
-  | { readonly token: string };
+  { readonly username: string; readonly password: string } | { readonly token: string };
 
 const passwordMechanisms = ['SCRAM-SHA-512', 'SCRAM-SHA-256', 'PLAIN'] as const;
 

@@ -109,7 +109,7 @@ export class Delivery {
     const { topic, partition } = this;
     const ranges: RangeAcknowledgement[] = [];
     const end = firstIndex + recordCount;
-    for (let index = firstIndex; index < end; ) {
+    for (let index = firstIndex; index < end;) {
       const piece = this.#pieceOf(index);
       const { appendTimeMs, logStartOffset } = piece;
       const count = Math.min(end, piece.firstIndex + piece.recordCount) - index;
@@ -134,7 +134,7 @@ export class Delivery {
    */
   failure(firstIndex: number, recordCount: number): RecordFailure | undefined {
     const end = firstIndex + recordCount;
-    for (let index = firstIndex; index < end; ) {
+    for (let index = firstIndex; index < end;) {
       const { firstIndex: pieceIndex, recordCount: count, refusal } = this.#pieceOf(index);
       const pieceEnd = Math.min(end, pieceIndex + count);
       if (refusal !== undefined) {

@@ -31,7 +31,7 @@ async function readThrough(
   onError: (error: ShareDeserializationError) => void = () => undefined,
 ): Promise<readonly string[]> {
   const unread: string[] = [];
-  for (let left = count; left > 0; ) {
+  for (let left = count; left > 0;) {
     try {
       for await (const { value } of consumer) {
         assert.equal(typeof value?.id, 'number');

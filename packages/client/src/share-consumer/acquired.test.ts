@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ProtocolError } from '../errors/errors.ts';
 import { AcknowledgeState, Acquired, type FinalState } from './acquired.ts';
 
@@ -99,7 +99,7 @@ suite('acquired records', () => {
     assert.deepEqual(renewed(), []);
   });
 
-  test('keep their state through any order of acknowledgements and retries', () => {
+  test('keep their state through any order of acknowledgements and retries', async () => {
     const place = fc.nat(offsets.length - 1);
     const step = fc.oneof(
       fc.record({
@@ -114,7 +114,7 @@ suite('acquired records', () => {
       fc.record({ type: fc.constant('renew' as const), place }),
       fc.record({ type: fc.constantFrom('send' as const, 'fail' as const) }),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), (steps) => {
         const acquired = new Acquired(ranges, at);
         const final = new Map<number, number>();

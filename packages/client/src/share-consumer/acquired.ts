@@ -308,7 +308,7 @@ export class Acquired {
     for (const [at, { firstOffset, lastOffset }] of this.#ranges.entries()) {
       const shift = firstOffset - (this.#places[at] ?? 0);
       const end = lastOffset + 1 - shift;
-      for (let place = firstOffset - shift; place < end; ) {
+      for (let place = firstOffset - shift; place < end;) {
         const from = place;
         const state = this.#states[from] ?? AcknowledgeState.none;
         const isLate = this.#isLate(from, nowMs);

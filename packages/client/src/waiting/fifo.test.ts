@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Fifo } from './fifo.ts';
 
-test('a queue returns its items in order', () => {
+test('a queue returns its items in order', async () => {
   const steps = fc.array(fc.constantFrom('push', 'push', 'shift', 'unshift'), { maxLength: 200 });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, (all) => {
       const fifo = new Fifo<number>();
       const plain: number[] = [];

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Decimal } from './decimal.ts';
 import { parseJson, toJsonText } from './json.ts';
 import { schemas } from './schema.ts';
@@ -10,7 +10,7 @@ const numbers = [
   ...['1.123456789012345678', '9007199254740993', '9007199254740993.0', '0.30000000000000004'],
 ];
 
-test('a number is written as it was read, wherever it stands', () => {
+test('a number is written as it was read, wherever it stands', async () => {
   const name = fc.oneof(fc.constantFrom('__proto__', '', 'a"\\', '1.0,', ']}'), fc.string());
   const { json } = fc.letrec<{ json: string }>((tie) => ({
     json: fc.oneof(
@@ -28,7 +28,7 @@ test('a number is written as it was read, wherever it stands', () => {
         .map((pairs) => `{${pairs.map(([key, text]) => `${JSON.stringify(key)}:${text}`).join()}}`),
     ),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(json, (text) => assert.equal(toJsonText(parseJson(`[ ${text}\n]`)), `[${text}]`)),
     { numRuns: 500 },
   );

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type JobId, jobId, parseJobId } from '../storage/job-id.ts';
 import { Assignor } from './assignor.ts';
 
@@ -22,7 +22,7 @@ function round(assignor: Assignor, jobs: JobId[], workers: ReturnType<typeof wor
   return { delayMs, counts: workers.map(({ owned }) => owned.length) };
 }
 
-test('two rounds after any change, each job runs once, on a worker that can run it', () => {
+test('two rounds after any change, each job runs once, on a worker that can run it', async () => {
   const change = fc.tuple(fc.nat(30), fc.subarray([0, 1, 2, 3], { minLength: 1 }));
   const property = fc.property(fc.array(change), (changes) => {
     const assignor = new Assignor(0);
@@ -42,7 +42,7 @@ test('two rounds after any change, each job runs once, on a worker that can run 
       if (!indexes.includes(3)) assert.ok(Math.max(...counts) - Math.min(...counts) <= 1);
     }
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });
 
 test('the jobs of a worker that is gone wait for a new worker, or for the end of the delay', () => {

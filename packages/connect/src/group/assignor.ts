@@ -93,7 +93,7 @@ function spread(
     return true;
   };
   // Each move makes the shares more equal, so this ends.
-  for (let hasMoved = true; hasMoved; )
+  for (let hasMoved = true; hasMoved;)
     hasMoved = shares.toSorted((a, b) => b.jobs.length - a.jobs.length).some(shed);
   return shares;
 }

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { startBroker } from '@odradek/broker';
 import { Client } from '@odradek/client';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type RunningWorker, startWorker } from '../entries/worker.ts';
 import { askWorker } from '../group/requests.ts';
 import { type ProblemReporter, problemKind, sourceConnector } from '../index.ts';
@@ -120,7 +120,7 @@ test('the stored problems are the last word of any task or user on each subject'
     isOvertaken: fc.boolean(),
   });
   return fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 30 }), async (steps) => {
+    fc.property(fc.array(step, { maxLength: 30 }), async (steps) => {
       const offsets = new OffsetStore(new LocalLog());
       await offsets.start();
       const store = new ProblemStore(offsets, 'copy');

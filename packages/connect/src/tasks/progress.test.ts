@@ -376,7 +376,7 @@ test('keys keep their partitions when their schema is widened, and the status sa
   const partitionsWith = async (type: string): Promise<number[]> => {
     await worker.put('keyed', { 'connector.class': 'Keyed', type });
     const partitions: number[] = [];
-    for (let count = 0; count < 20; )
+    for (let count = 0; count < 20;)
       for (const block of await consumer.poll({ timeoutMs: 100 }))
         for (const { value } of block) {
           partitions[Number(String(value))] = block.partition;

@@ -3,7 +3,7 @@ import { after, test } from 'node:test';
 import { startBroker } from '@odradek/broker';
 import { Client } from '@odradek/client';
 import { eventually } from '@odradek/world/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { startWorker } from '../entries/worker.ts';
 import { askWorker } from '../group/requests.ts';
 import { DataError, problemKind, type SinkRecord, sinkConnector } from '../index.ts';
@@ -82,7 +82,7 @@ const fill = (topic: string, values: readonly string[]) =>
   client.producer().sendAll(values.map((value) => ({ topic, value })));
 
 test('partitions wait and catch up one by one, and each record is written or skipped once', async () => {
-  const kinds = fc.sample(fc.array(fc.nat(9), { minLength: 30, maxLength: 30 }), {
+  const kinds = await fc.sample(fc.array(fc.nat(9), { minLength: 30, maxLength: 30 }), {
     seed: 1,
     numRuns: 4,
   });

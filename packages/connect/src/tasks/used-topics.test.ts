@@ -4,7 +4,7 @@ import { EventEmitter, on } from 'node:events';
 import { after, test } from 'node:test';
 import { startBroker } from '@odradek/broker';
 import { Client } from '@odradek/client';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { startWorker } from '../entries/worker.ts';
 import { askWorker } from '../group/requests.ts';
 import { sourceConnector } from '../index.ts';
@@ -99,7 +99,7 @@ test('a topic is reported if it has records when a connector that began without 
   const history = (...names: Step[0][]): [Step[]] => [names.map((kind) => [kind, 'a'])];
   let count = 0;
   return fc.assert(
-    fc.asyncProperty(fc.array(step, { maxLength: 8 }), (steps) => follow(`c${count++}`, steps)),
+    fc.property(fc.array(step, { maxLength: 8 }), (steps) => follow(`c${count++}`, steps)),
     {
       numRuns: 8,
       examples: [

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { type Properties, parseConfig, schemas, type Transform } from '@odradek/connect';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { arrayLiteral, parseArray } from '../postgresql/literals.ts';
 import { plainTypes } from '../sql/columns.ts';
 import { isoText, microsOf } from '../sql/time.ts';
@@ -114,9 +114,9 @@ test('a chosen key that lacks a column is refused, unless it has the whole prima
   assert.equal(eventsWith(['id'], 'id', 'tenant').hasKeyOutside(['id']), false);
 });
 
-test('times and arrays come back from their text', () => {
+test('times and arrays come back from their text', async () => {
   const item = fc.option(fc.string({ unit: fc.constantFrom('NULL', ...'"\\,{} \n') }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.bigInt(-6n * 10n ** 16n, 25n * 10n ** 16n), fc.array(item), (micros, items) => {
       assert.equal(microsOf(isoText(micros)), micros);
       assert.deepEqual(parseArray(arrayLiteral(items)), items);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { type Position, parseConfig, type Schema, schemas } from '@odradek/connect';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Cell, type ColumnType, exactDecimal, plainTypes } from '../sql/columns.ts';
 import { captureSettings } from './settings.ts';
 import { TableEvents } from './table-events.ts';
@@ -83,7 +83,7 @@ test('a key keeps its schema, whatever the widths and restarts, and that schema 
   const fits = (value: bigint, type: string | undefined): boolean =>
     BigInt.asIntN(bits[type as keyof typeof bits], value) === value;
   await fc.assert(
-    fc.asyncProperty(fc.array(step, { minLength: 60, maxLength: 120 }), async (steps) => {
+    fc.property(fc.array(step, { minLength: 60, maxLength: 120 }), async (steps) => {
       const capture = new Capture();
       const first = new Map<string, string>();
       // A snapshot and the log have their own events of one table at the same time.

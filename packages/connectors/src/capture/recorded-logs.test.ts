@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import test from 'node:test';
 import { crc32 } from 'node:zlib';
 import { ConfigError, DataError, parseConfig, type Struct } from '@odradek/connect';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { jsonText } from '../mysql/binary-json.ts';
 import { Binlog } from '../mysql/binlog.ts';
 import { Cascades } from '../mysql/cascades.ts';
@@ -180,7 +180,7 @@ for (const kind of ['postgresql', 'mysql'] as const) {
   test(`damaged messages of ${kind} are decoded, or refused with a reason`, async () => {
     const edits = fc.array(fc.tuple(fc.nat(), fc.integer({ min: 0, max: 255 })), { maxLength: 4 });
     await fc.assert(
-      fc.asyncProperty(fc.nat(), edits, fc.option(fc.nat()), (which, changes, length) => {
+      fc.property(fc.nat(), edits, fc.option(fc.nat()), (which, changes, length) => {
         const messages = bytesOf(kind);
         const index = which % messages.length;
         const bytes = messages[index]!;

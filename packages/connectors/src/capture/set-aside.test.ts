@@ -10,7 +10,7 @@ import {
   schemas,
 } from '@odradek/connect';
 import { problemRecorder } from '@odradek/connect/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { plainTypes } from '../sql/columns.ts';
 import type { CapturedTable, CaptureTask, ChangeLog, ChunkRequest } from './change-log.ts';
 import type { Feed } from './feed.ts';
@@ -179,39 +179,36 @@ const step = fc.record({
 
 test('a refused table stops no other, and ends up right or named, whenever the restarts are', async (t) => {
   t.mock.timers.enable({ apis: ['Date'] });
-  const history = fc.asyncProperty(
-    fc.array(step, { minLength: 10, maxLength: 30 }),
-    async (steps) => {
-      const database = new Database();
-      const worker = new Worker(database);
-      const settle = async (): Promise<void> => {
-        await worker.poll(15);
-        t.mock.timers.tick(LONGEST_PAUSE_MS);
-        await worker.poll(15);
-      };
-      await worker.poll(5);
-      await worker.restart('whole');
-      for (const [at, { kind, table, id, polls, restart }] of steps.entries()) {
-        if (kind === 'retype') database.version++;
-        else if (kind === 'accept') worker.accepted.add(database.version);
-        else if (kind === 'wait') t.mock.timers.tick(LONGEST_PAUSE_MS);
-        else database.write(table, id, kind === 'write' ? String(at) : undefined);
-        await worker.poll(polls);
-        if (restart !== null && at % 3 === 0) await worker.restart(restart);
-      }
-      const isComplete = () =>
-        [...database.rows['db.a']].every(([id, n]) => worker.copies['db.a'].get(id) === n);
-      await settle();
-      assert.deepEqual(worker.copies['db.b'], database.rows['db.b']);
-      assert.ok(isComplete() || worker.problems.has(SET_ASIDE));
-      worker.accepted.add(database.version);
-      await settle();
-      assert.ok(isComplete());
-      const isNamed = worker.problems.delete('capture.surplus-rows db.a');
-      assert.ok(isNamed || worker.copies['db.a'].size === database.rows['db.a'].size);
-      assert.deepEqual([...worker.problems], []);
-    },
-  );
+  const history = fc.property(fc.array(step, { minLength: 10, maxLength: 30 }), async (steps) => {
+    const database = new Database();
+    const worker = new Worker(database);
+    const settle = async (): Promise<void> => {
+      await worker.poll(15);
+      t.mock.timers.tick(LONGEST_PAUSE_MS);
+      await worker.poll(15);
+    };
+    await worker.poll(5);
+    await worker.restart('whole');
+    for (const [at, { kind, table, id, polls, restart }] of steps.entries()) {
+      if (kind === 'retype') database.version++;
+      else if (kind === 'accept') worker.accepted.add(database.version);
+      else if (kind === 'wait') t.mock.timers.tick(LONGEST_PAUSE_MS);
+      else database.write(table, id, kind === 'write' ? String(at) : undefined);
+      await worker.poll(polls);
+      if (restart !== null && at % 3 === 0) await worker.restart(restart);
+    }
+    const isComplete = () =>
+      [...database.rows['db.a']].every(([id, n]) => worker.copies['db.a'].get(id) === n);
+    await settle();
+    assert.deepEqual(worker.copies['db.b'], database.rows['db.b']);
+    assert.ok(isComplete() || worker.problems.has(SET_ASIDE));
+    worker.accepted.add(database.version);
+    await settle();
+    assert.ok(isComplete());
+    const isNamed = worker.problems.delete('capture.surplus-rows db.a');
+    assert.ok(isNamed || worker.copies['db.a'].size === database.rows['db.a'].size);
+    assert.deepEqual([...worker.problems], []);
+  });
   await fc.assert(history, { seed: 1, numRuns: 150 });
 });
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type ColumnModel, diff, remembered, type TableModel } from './table-model.ts';
 
 const id: ColumnModel = { id: '1', name: 'id', status: 'logged', type: 'integer' };
@@ -47,14 +47,14 @@ test('a new file of a partition means lost rows, unless a new type explains it',
   assert.equal(typesOf(retyped, before), 'column-rewritten');
 });
 
-test('a column that has values which a copy lacks is found, whenever the reviews are', () => {
+test('a column that has values which a copy lacks is found, whenever the reviews are', async () => {
   const step = fc.record({
     kind: fc.constantFrom('add', 'fill', 'drop', 'rename', 'review'),
     name: fc.constantFrom('a', 'b', 'c'),
     other: fc.constantFrom('a', 'b', 'c'),
   });
   const valueOf = (column: ColumnModel) => (column.isFilled ? column.id : undefined);
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(step, { minLength: 20, maxLength: 40 }), (steps) => {
       let columns: readonly ColumnModel[] = [];
       let stored: TableModel = { ...table, columns };

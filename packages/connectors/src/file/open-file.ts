@@ -41,7 +41,7 @@ export class OpenFile implements AsyncDisposable {
   static async open(path: string): Promise<OpenFile | undefined> {
     const handle = await open(unprotected(path)).catch(ifMissing);
     if (handle === undefined) return undefined;
-    for (let stats = await handle.stat(); ; ) {
+    for (let stats = await handle.stat(); ;) {
       const file = new OpenFile(path, stats, handle);
       const headBytes = Math.min(stats.size, CHECKED_BYTES);
       file.#head = await file.read(0, headBytes);

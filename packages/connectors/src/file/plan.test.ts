@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { crc32 } from 'node:zlib';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { FileOffset } from './open-file.ts';
 import { type Entry, plan } from './plan.ts';
 
@@ -126,7 +126,11 @@ function entryOf({ text, fate, ...file }: File, path: string): Entry {
 
 type Step = 'write' | 'rotate' | 'compressed' | 'deleted' | number;
 
-function check(more: readonly Step[], hasBanner: boolean, verify: (log: Log) => void): void {
+async function check(
+  more: readonly Step[],
+  hasBanner: boolean,
+  verify: (log: Log) => void,
+): Promise<void> {
   const schemes = fc.record({
     how: fc.constantFrom('rename', 'copytruncate'),
     naming: fc.constantFrom('falling numbers', 'rising numbers', 'dates'),
@@ -146,7 +150,7 @@ function check(more: readonly Step[], hasBanner: boolean, verify: (log: Log) => 
       verify(log);
     },
   );
-  fc.assert(history, { numRuns: 1000, seed: 1 });
+  await fc.assert(history, { numRuns: 1000, seed: 1 });
 }
 
 test('while the rotated files stay, each line is read once and in order, without a doubt', () =>

@@ -47,7 +47,7 @@ export class RotatingFile {
     const handle = this.#handle ?? (await this.open());
     const bytes = Buffer.from(text);
     // `appendFile` writes in pieces, between which another task could write.
-    for (let at = 0; at < bytes.length; ) at += (await handle.write(bytes, at)).bytesWritten;
+    for (let at = 0; at < bytes.length;) at += (await handle.write(bytes, at)).bytesWritten;
     this.#size += bytes.length;
   }
 

@@ -7,7 +7,7 @@ import test from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { gzipSync } from 'node:zlib';
 import { until } from '@odradek/world/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { exampleSource, valuesOf } from '../testing/examples.ts';
 
 const steps = fc.array(
@@ -61,7 +61,7 @@ class Log {
 
 for (const how of ['renameSync', 'copyFileSync'] as const) {
   test(`each line is read once and in order under random rotations by ${how}`, async () => {
-    const history = fc.asyncProperty(steps, async (chosen) => {
+    const history = fc.property(steps, async (chosen) => {
       using folder = fs.mkdtempDisposableSync(join(tmpdir(), 'odradek-rotation-'));
       const log = new Log(folder.path, how);
       await using source = await exampleSource('files#app-log', {

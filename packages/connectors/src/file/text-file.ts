@@ -55,7 +55,7 @@ export async function* readPieces(
     if (next === '') reading.onLineGrown(offset.unfinished);
     offset = { position: next === '' ? offset.unfinished : position };
   }
-  for (let size = CHUNK_BYTES; offset.position < fileSize; ) {
+  for (let size = CHUNK_BYTES; offset.position < fileSize;) {
     const { position } = offset;
     const isLast = position + size >= fileSize;
     const bytes = await file.readAround(offset, Math.min(size, fileSize - position));

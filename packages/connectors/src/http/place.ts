@@ -99,7 +99,7 @@ async function findAgain(
   if (mark === undefined || config['poll.mode'] === 'all') return undefined;
   const seen = new Set<string>();
   let passed = 0;
-  for (let page: string | undefined = firstPage(config); page !== undefined && !seen.has(page); ) {
+  for (let page: string | undefined = firstPage(config); page !== undefined && !seen.has(page);) {
     const { items, next } = await getPage(api, config, page);
     for (const [index, item] of items.entries()) {
       if (++passed < (count ?? 0)) continue;

@@ -43,7 +43,7 @@ export const httpSource = sourceConnector({
     const goesOn = paging !== 'none' && config['poll.mode'] === 'new';
     do {
       const seen = new Set<string>();
-      for (let page: string | undefined = place.page; page !== undefined && !seen.has(page); ) {
+      for (let page: string | undefined = place.page; page !== undefined && !seen.has(page);) {
         const { items, next, lacksPointer } = await getPage(api, config, page, task);
         if (page === start.place.page && items.length > 0)
           task.setProblem(

@@ -75,7 +75,7 @@ async function afterRound(name: string, from: 'inEast' | 'inWest'): Promise<void
 function keepRunning(source: Awaited<ReturnType<typeof startFlow>>): AsyncDisposable {
   let isRunning = true;
   const running = (async () => {
-    for (; isRunning; ) await source.takeUpTo(1000, { timeoutMs: 20 });
+    for (; isRunning;) await source.takeUpTo(1000, { timeoutMs: 20 });
   })();
   return {
     [Symbol.asyncDispose]() {

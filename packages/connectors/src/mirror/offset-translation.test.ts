@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Mark, MarkedLog } from './evidence.ts';
 import { OffsetTranslation } from './offset-translation.ts';
 import { wayBack } from './way-back.ts';
@@ -107,18 +107,15 @@ const usual: Step[] = ['write', 'copy', 'copyQuietly', 'readCopy', 'readCopy', '
 
 function check(more: readonly Step[], verify: (history: History) => Promise<void> | void) {
   const step = fc.constantFrom(...usual, ...usual, ...usual, 'readOriginal', ...more);
-  const property = fc.asyncProperty(
-    fc.array(step, { maxLength: 120, size: 'max' }),
-    async (steps) => {
-      const history = new History();
-      for (const each of steps) {
-        await history.steps[each]();
-        const passed = history.original.slice(0, history.group.upstream);
-        assert.ok(passed.every((record) => history.seen.has(record)));
-      }
-      await verify(history);
-    },
-  );
+  const property = fc.property(fc.array(step, { maxLength: 120, size: 'max' }), async (steps) => {
+    const history = new History();
+    for (const each of steps) {
+      await history.steps[each]();
+      const passed = history.original.slice(0, history.group.upstream);
+      assert.ok(passed.every((record) => history.seen.has(record)));
+    }
+    await verify(history);
+  });
   return fc.assert(property, { numRuns: 2000, seed: 1 });
 }
 

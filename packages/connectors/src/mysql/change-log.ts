@@ -251,7 +251,7 @@ export class MysqlLog implements ChangeLog {
       return { ...this.#offset, origin: this.origin };
     };
     for await (const events of this.#events(binlog.start, feed.waitMsMax)) {
-      for (let index = 0; binlog.hasBacklog || index < events.length; ) {
+      for (let index = 0; binlog.hasBacklog || index < events.length;) {
         const event = binlog.hasBacklog ? undefined : events[index++];
         const waiting = event === undefined ? binlog.applyBacklog() : binlog.apply(event);
         if (waiting !== undefined) await waiting;

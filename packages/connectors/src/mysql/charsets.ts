@@ -67,7 +67,7 @@ function tableDecoder(units: ReadonlyMap<number, number>, rule: TextDecoder | un
     if (keepsAscii && isAscii(bytes)) return bytes.toString('latin1');
     const text = Buffer.allocUnsafe(bytes.length * 2);
     let end = 0;
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       const first = bytes[at] ?? 0;
       let size = 1;
       let code = first;

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { GtidSet } from './gtids.ts';
 
-test('a set has what was added in any order, also after a round through its text', () => {
+test('a set has what was added in any order, also after a round through its text', async () => {
   const gtid = fc.tuple(fc.constantFrom('a', 'b'), fc.integer({ min: 1, max: 12 }));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(gtid, { maxLength: 30 }), gtid, (added, [server, number]) => {
       const set = new GtidSet();
       for (const each of added) set.add(...each);

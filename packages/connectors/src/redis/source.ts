@@ -63,7 +63,7 @@ export const redisSource = sourceConnector({
       task.advance(sourcePartition, offset);
     }
     const records: SourceRecord[] = [];
-    for (let isIdle = true; !task.signal.aborted; ) {
+    for (let isIdle = true; !task.signal.aborted;) {
       const after = String(offset['id']);
       if (isIdle) await reportIdleness(redis, task, stream, after);
       const reply = await redis.xreadBuffer(

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Message } from './message.ts';
 import { Page } from './page.ts';
 
 /** A timestamp for each offset that matches. */
 const log = fc.array(fc.option(fc.nat(500), { freq: 2 }), { maxLength: 300, size: 'max' });
 
-test('pages show each message once, and in the order of time if the logs have that order', () => {
+test('pages show each message once, and in the order of time if the logs have that order', async () => {
   const property = fc.property(
     fc.array(log, { maxLength: 4 }),
     fc.boolean(),
@@ -53,5 +53,5 @@ test('pages show each message once, and in the order of time if the logs have th
         );
     },
   );
-  fc.assert(property, { seed: 1, numRuns: 60 });
+  await fc.assert(property, { seed: 1, numRuns: 60 });
 });

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { eventually } from '@odradek/world/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type GatewayClient, patience, Stage } from '../testing/stage.ts';
 
 interface Seen {
@@ -78,9 +78,9 @@ for (const seed of [1, 2, 3]) {
     });
     const readers = new Readers();
     const gatewayAt = (index: number) => gateways[index % 2] ?? assert.fail();
-    for (const [index, { records, isAborted, count, at }] of fc
-      .sample(step, { seed, numRuns: 40 })
-      .entries()) {
+    for (const [index, { records, isAborted, count, at }] of (
+      await fc.sample(step, { seed, numRuns: 40 })
+    ).entries()) {
       await readers.watch(gatewayAt(at), count, async () => {
         producer.beginTransaction();
         await producer.sendAll(records);

@@ -93,7 +93,7 @@ export class KeyIndex {
   }
 
   async #readToEnd(): Promise<void> {
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       const startMs = performance.now();
       const page = await this.#log.read(this.#position);
       if (page.isRestart) {

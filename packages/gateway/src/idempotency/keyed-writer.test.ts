@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { KeyLog } from '../base/options.ts';
 import { type GatewayClient, Stage } from '../testing/stage.ts';
 import { KEY_TOPIC } from './key-topic.ts';
@@ -89,7 +89,7 @@ test('a repeat gets the first offsets from the brokers, or says that it cannot t
 test(`each record is stored once, through repeats at two gateways that are killed (seed ${seed})`, async () => {
   await using stage = await Stage.start();
   await stage.admin.createTopics([{ name: 'a', partitions: 3 }]);
-  const draws = fc.sample(fc.noBias(fc.nat(999)), { seed, numRuns: 10_000 });
+  const draws = await fc.sample(fc.noBias(fc.nat(999)), { seed, numRuns: 10_000 });
   let drawCount = 0;
   const draw = (bound: number): number => (draws[drawCount++ % draws.length] ?? 0) % bound;
   let killCount = 0;

@@ -1,7 +1,7 @@
 /** Against `JSON.parse`. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compactJson } from './json-reader.ts';
 import { ObjectSplitter } from './object-splitter.ts';
 
@@ -15,14 +15,14 @@ function parsed(text: string): unknown {
   }
 }
 
-test('it accepts what JSON.parse does, and keeps its meaning', () => {
+test('it accepts what JSON.parse does, and keeps its meaning', async () => {
   const noise = fc.constantFrom(...'{}[]",:\\/ \n\t0123456789.eE+-untrfalsé\u0001', '', '\\u00e9');
   const damaged = fc
     .tuple(fc.json({ stringUnit: 'grapheme' }), fc.nat(), fc.nat(2), noise)
     .map(([text, at, count, added]) =>
       [...text].toSpliced(at % (text.length + 1), count, added).join(''),
     );
-  fc.assert(
+  await fc.assert(
     fc.property(damaged, (text) => {
       const compact = compactJson(Buffer.from(text));
       assert.deepEqual(compact === undefined ? undefined : parsed(compact), parsed(text));
@@ -32,12 +32,12 @@ test('it accepts what JSON.parse does, and keeps its meaning', () => {
   );
 });
 
-test('a value has the same bytes however it is indented or escaped', () => {
+test('a value has the same bytes however it is indented or escaped', async () => {
   const escaped = (text: string): string =>
     text
       .replaceAll(/[^ -~\n]/g, (unit) => `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`)
       .replaceAll('/', '\\/');
-  fc.assert(
+  await fc.assert(
     fc.property(fc.jsonValue({ stringUnit: 'grapheme' }), (value) =>
       assert.equal(
         compactJson(Buffer.from(escaped(JSON.stringify(value, null, 2)))),
@@ -57,11 +57,11 @@ test('nesting has a limit', () => {
   assert.equal(compactJson(Buffer.from('['.repeat(100_000))), undefined);
 });
 
-test('a stream is split into the same objects wherever its chunks end', () => {
+test('a stream is split into the same objects wherever its chunks end', async () => {
   const objects = fc.array(
     fc.dictionary(fc.string(), fc.jsonValue()).map((each) => JSON.stringify(each)),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(
       objects,
       fc.constantFrom('', '\r\n'),

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { HttpError } from '@odradek/rest';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { offsetsReply } from './offsets.ts';
 
-test('the response is the JSON of any partitions and offsets', () => {
+test('the response is the JSON of any partitions and offsets', async () => {
   const offset = fc.oneof(fc.maxSafeNat(), fc.constantFrom(-1, 0, 9, 10, 1e9 - 1, 1e9, 1e15));
   const places = fc.array(fc.record({ partition: fc.nat(), offset }));
-  fc.assert(
+  await fc.assert(
     fc.property(places, (given) => {
       const outcomes = given.map((each) => ({ ...each, topic: 'a', timestamp: 0 }));
       const { body } = offsetsReply(outcomes, { needs: 'any', more: ',"id":1' });

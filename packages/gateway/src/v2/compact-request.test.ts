@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { readCompactRecords } from './compact-request.ts';
 import { readProduceRequest } from './produce-request.ts';
 
-test('what the quick reader takes, the general one reads as the same records', () => {
+test('what the quick reader takes, the general one reads as the same records', async () => {
   const json = fc.oneof(
     fc.jsonValue({ maxDepth: 3 }),
     fc.integer(),
@@ -13,7 +13,7 @@ test('what the quick reader takes, the general one reads as the same records', (
   const record = fc.record({ key: json, value: json }, { requiredKeys: ['value'] });
   const noise = fc.constantFrom(...'{}[]",:\\/ 019.e-untfé\u0001', '', '"key":1,', '"value":1,');
   let takenCount = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(
       fc.array(record, { maxLength: 2 }),
       fc.nat(),

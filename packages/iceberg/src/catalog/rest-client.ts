@@ -39,8 +39,7 @@ export interface RestSettings {
 
 /** What shows the catalog who asks. */
 type Proof =
-  | { readonly login: HttpLogin | undefined }
-  | { readonly keys: Keys; readonly signing: Signing };
+  { readonly login: HttpLogin | undefined } | { readonly keys: Keys; readonly signing: Signing };
 
 interface Response {
   readonly status: number;

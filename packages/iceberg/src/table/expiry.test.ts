@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ancestorsOf, type Snapshot, type TableMetadata } from '../format/metadata.ts';
 import { type ExpiryRules, expiryOf, snapshotAgeMsOf } from './expiry.ts';
 
@@ -93,13 +93,13 @@ test('a snapshot behind a gap of 0.4.0 goes at once, but one that waits to be pu
   assert.deepEqual(expired({ snapshots, properties, 'current-snapshot-id': 121 }), [1, 3]);
 });
 
-test('whatever was rolled back or has expired before, no snapshot stays behind a gap', () => {
+test('whatever was rolled back or has expired before, no snapshot stays behind a gap', async () => {
   const steps = fc.array(fc.record({ back: fc.nat(3), isGone: fc.nat(9) }), {
     minLength: 1,
     maxLength: 130,
     size: 'max',
   });
-  fc.assert(
+  await fc.assert(
     fc.property(steps, fc.nat(140), fc.nat(20), (all, ageSeconds, count) => {
       const last = all.length;
       const snapshots = all

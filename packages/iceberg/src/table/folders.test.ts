@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Properties } from '../format/metadata.ts';
 import { foldersOf } from './folders.ts';
 
@@ -32,13 +32,13 @@ test('the properties name the folders, and write.data.path takes precedence over
     assert.deepEqual(recordedIn(foldersOf('/t', properties).updates), [{ ...usual, ...expected }]);
 });
 
-test('data files go to a place only once it is recorded, and no place is ever forgotten', () => {
+test('data files go to a place only once it is recorded, and no place is ever forgotten', async () => {
   const place = fc.record({
     data: fc.constantFrom(usual.data, '/a', '/both'),
     metadata: fc.constantFrom(usual.metadata, '/m', '/both'),
     isSpread: fc.boolean(),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(place, { maxLength: 8 }), (places) => {
       let properties: Properties = {};
       const history = [usual];

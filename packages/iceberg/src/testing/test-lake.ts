@@ -48,7 +48,7 @@ export async function testLake() {
     /** As another writer would. */
     async changeMetadata(name: string, change: (metadata: TableMetadata) => object) {
       const store = openStore(join(folder, 't', name, 'metadata'), () => ({}));
-      for (let isDone = false; !isDone; ) {
+      for (let isDone = false; !isDone;) {
         const files = await readdir(join(folder, 't', name, 'metadata'));
         const last = Math.max(...files.map((file) => Number(/^v(\d+)\./.exec(file)?.[1] ?? 0)));
         const text = await store.get(`v${last}.metadata.json`);

@@ -40,7 +40,7 @@ export async function* purge(
   const convert = (rows: Rows): Rows => withoutDropped(rows, ids);
   const sources = yield* filesToPurge(upkeep, base, ids);
   let isComplete = true;
-  for (let index = 0; index < sources.length; ) {
+  for (let index = 0; index < sources.length;) {
     const done: Rewritten[] = [];
     for (
       let size = 0, source;

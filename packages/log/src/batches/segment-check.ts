@@ -275,7 +275,7 @@ export class SegmentCheck {
   /** Tries every position that has the magic byte and a possible offset. */
   #search(from: number, limit: number): number {
     const { window } = this;
-    for (let position = from; position < limit; ) {
+    for (let position = from; position < limit;) {
       const at = window.load(position, BATCH_HEADER_SIZE);
       if (at < 0) break;
       const magicAt = window.buffer.indexOf(CURRENT_MAGIC, at + MAGIC_AT);

@@ -14,7 +14,7 @@ export function looksUnwritten(window: FileWindow, damage: Damage): boolean {
   const { position, endPosition, fault } = damage;
   if (endPosition === window.end && (fault === 'length' || fault === 'missing'))
     return !isCompleteBatch(window, position);
-  for (let from = position; from < endPosition; ) {
+  for (let from = position; from < endPosition;) {
     const bytes = Math.min(SECTOR_BYTES - (from % SECTOR_BYTES), endPosition - from);
     const at = window.load(from, bytes);
     if (at < 0) return true;

@@ -18,5 +18,4 @@ export type FromThread =
     };
 
 export type ToThread =
-  | { readonly type: 'answer'; readonly value: boolean }
-  | { readonly type: 'abort' };
+  { readonly type: 'answer'; readonly value: boolean } | { readonly type: 'abort' };

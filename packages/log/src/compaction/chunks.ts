@@ -79,7 +79,7 @@ export class Chunks {
 
   #wholeBatches(read: number): number {
     let at = 0;
-    for (let size = wholeBatchSize(this.#buffer, at, read); size > 0; ) {
+    for (let size = wholeBatchSize(this.#buffer, at, read); size > 0;) {
       at += size;
       size = wholeBatchSize(this.#buffer, at, read);
     }

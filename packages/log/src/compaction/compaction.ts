@@ -333,7 +333,7 @@ class Compaction {
       chunks.begin(file, { from, to: segment.size });
       while (await chunks.next()) {
         await this.#throttle(chunks.end);
-        for (let at = 0; at < chunks.end; ) {
+        for (let at = 0; at < chunks.end;) {
           if (slices.isOver) await slices.rest();
           if (this.#keys.isCrowded) await this.#growKeys();
           this.#check();

@@ -1,14 +1,14 @@
 /** The bits of offsets against sets. */
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { DirtyOffsets } from './dirty-offsets.ts';
 
 suite('what is known of dirty offsets', () => {
-  test('is what was said of them', () => {
+  test('is what was said of them', async () => {
     const offset = fc.integer({ min: 990, max: 1310 });
     const offsets = fc.uniqueArray(offset, { size: 'max', maxLength: 200 });
-    fc.assert(
+    await fc.assert(
       fc.property(offsets, offsets, offset, offset, (outdated, special, one, other) => {
         const dirty = new DirtyOffsets({ from: 1000, to: 1300 }, 1000);
         for (const each of outdated) dirty.markOutdated(each);

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import type { Random } from '@odradek/world';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { DirtyOffsets } from './dirty-offsets.ts';
 import { KEY_BYTES, KeyOffsets } from './key-offsets.ts';
 
@@ -36,9 +36,9 @@ function viewOf(bytes: Uint8Array): DataView {
 }
 
 suite('the table of keys', () => {
-  test('answers like a map, for keys of all lengths', () => {
+  test('answers like a map, for keys of all lengths', async () => {
     const key = fc.uint8Array({ maxLength: 40 });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(key, fc.nat(1000))), fc.array(key), (entries, others) => {
         const table = tableOf(1000);
         const map = new Map<string, number>();

@@ -208,7 +208,7 @@ export class KeyOffsets {
     const index = this.#index;
     const at = place * 4;
     const first = prints[at] ?? 0;
-    for (let slot = slotOf(first, index.length); ; ) {
+    for (let slot = slotOf(first, index.length); ;) {
       const number = index[slot] ?? 0;
       if (number === 0) return slot;
       const entry = (number - 1) * ENTRY_WORDS;

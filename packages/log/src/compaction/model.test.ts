@@ -5,7 +5,7 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import { type BatchOptions, Compression, type CompressionId } from '@odradek/wire/records';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { LogConfig } from '../config.ts';
 import type { Log } from '../logs/log.ts';
 import {
@@ -272,7 +272,7 @@ suite('a compacted log and a list of records', () => {
     test(`say the same of every key when tombstones stay for ${deleteRetentionMs} ms`, async () => {
       const any = fc.oneof({ weight: 20, arbitrary: action }, { weight: 1, arbitrary: extra });
       await fc.assert(
-        fc.asyncProperty(fc.array(any, { minLength: 1, maxLength: 70 }), async (actions) => {
+        fc.property(fc.array(any, { minLength: 1, maxLength: 70 }), async (actions) => {
           const pair = new Pair({ deleteRetentionMs });
           for (const each of actions) {
             await pair.take(each);

@@ -8,7 +8,7 @@ import {
   ControlType,
   transactionMarkerBatch,
 } from '@odradek/wire/records';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { DamagedLog, type OffsetRange } from '../batches/damage.ts';
 import type { LogConfig } from '../config.ts';
 import { ErrorCode } from '../errors.ts';
@@ -146,7 +146,7 @@ const anyBit = fc.record({
 test('a flipped bit costs one batch, whichever check finds it, and is repaired', async () => {
   const finders = fc.constantFrom('reader', 'seek', 'check');
   await fc.assert(
-    fc.asyncProperty(anyBit, finders, async ({ index, at, bit }, finder) => {
+    fc.property(anyBit, finders, async ({ index, at, bit }, finder) => {
       const disk = await closedLog();
       const batch = disk.stored[index]!;
       disk.flip(batch, at, bit);
@@ -169,7 +169,7 @@ test('a flipped bit costs one batch, whichever check finds it, and is repaired',
 
 test('recovery keeps the committed batches behind a flipped bit', async () => {
   await fc.assert(
-    fc.asyncProperty(anyBit, async ({ index, at, bit }) => {
+    fc.property(anyBit, async ({ index, at, bit }) => {
       const disk = await closedLog();
       const batch = disk.stored[index % 35]!;
       disk.flip(batch, at, bit);

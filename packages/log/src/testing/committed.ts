@@ -43,7 +43,7 @@ export function readCommitted(
 /** All committed records. */
 export function allCommitted(log: Log): CommittedRecord[] {
   const all: CommittedRecord[] = [];
-  for (let next = log.logStartOffset; ; ) {
+  for (let next = log.logStartOffset; ;) {
     const read = readCommitted(log, next);
     if (read.next === next) return all;
     all.push(...read.records);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { ExampleCluster } from '../cluster/testing/example-cluster.ts';
 import { Loads } from './load.ts';
 import { type BalanceMove, planBalance } from './plan.ts';
@@ -90,8 +90,8 @@ const view: fc.Arbitrary<BalanceView> = fc
   });
 
 suite('a plan', () => {
-  test('is bounded, allowed, and says why', () => {
-    fc.assert(
+  test('is bounded, allowed, and says why', async () => {
+    await fc.assert(
       fc.property(view, fc.integer({ min: 0, max: 20 }), (found, movesMax) => {
         const { moves, isCut } = planBalance(found, { movesMax });
         assert.ok(moves.length <= movesMax);
@@ -130,8 +130,8 @@ suite('a plan', () => {
     );
   });
 
-  test('makes the strain smaller with each step', () => {
-    fc.assert(
+  test('makes the strain smaller with each step', async () => {
+    await fc.assert(
       fc.property(view, (found) => {
         const isEmptied = found.brokers.every(({ standing }) => standing !== 'leaving');
         fc.pre(isEmptied);
@@ -149,8 +149,8 @@ suite('a plan', () => {
     );
   });
 
-  test('comes to rest, a few moves at a time', () => {
-    fc.assert(
+  test('comes to rest, a few moves at a time', async () => {
+    await fc.assert(
       fc.property(view, fc.integer({ min: 1, max: 10 }), (found, movesMax) => {
         let now = found;
         for (let round = 0; ; round++) {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { planDirectories, planDirectoryDrain } from './directories.ts';
 import { type BalanceMove, planBalance, planEvacuation } from './plan.ts';
 import { planReplicaCounts } from './replica-counts.ts';
@@ -57,8 +57,8 @@ function peak({ brokers }: BalanceView, moves: readonly BalanceMove[], id: numbe
   return 1 - (usableBytes - extra - arriving.reduce((a, b) => a + b, 0)) / totalBytes;
 }
 
-test('no plan fills a disk beyond 85 %', () => {
-  fc.assert(
+test('no plan fills a disk beyond 85 %', async () => {
+  await fc.assert(
     fc.property(clusters, ({ sizes, partitions, leaving }) => {
       const view = viewOf(sizes, partitions, leaving);
       for (const { moves } of [
@@ -73,8 +73,8 @@ test('no plan fills a disk beyond 85 %', () => {
   );
 });
 
-test('a replica stays on a leaving broker only if it fits nowhere', () => {
-  fc.assert(
+test('a replica stays on a leaving broker only if it fits nowhere', async () => {
+  await fc.assert(
     fc.property(clusters, ({ sizes, partitions, leaving }) => {
       const view = viewOf(sizes, partitions, leaving);
       const { moves, shortages } = planEvacuation(view);
@@ -90,8 +90,8 @@ test('a replica stays on a leaving broker only if it fits nowhere', () => {
   );
 });
 
-test('plans come to an end, although full disks give away what evenness would bring back', () => {
-  fc.assert(
+test('plans come to an end, although full disks give away what evenness would bring back', async () => {
+  await fc.assert(
     fc.property(clusters, ({ sizes, partitions: first }) => {
       let partitions = first;
       for (let round = 0; round < 50; round++) {

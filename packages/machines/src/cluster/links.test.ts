@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { errorCode } from '@odradek/wire/errors';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { AlterLink } from './commands.ts';
 import { linkNames, linkOfTopic } from './link-state.ts';
 import { ExampleCluster } from './testing/example-cluster.ts';
@@ -45,8 +45,8 @@ function topicsOf({ state }: ExampleCluster) {
   });
 }
 
-test('a new state has a new leader epoch, a refusal changes nothing, and neither does a repetition', () => {
-  fc.assert(
+test('a new state has a new leader epoch, a refusal changes nothing, and neither does a repetition', async () => {
+  await fc.assert(
     fc.property(fc.array(changes, { minLength: 10, maxLength: 40 }), (history) => {
       const cluster = clusterWithLinks();
       for (const change of history) {

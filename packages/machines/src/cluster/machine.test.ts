@@ -113,8 +113,8 @@ function checkInvariants(state: ClusterState): void {
 }
 
 suite('the cluster machine', () => {
-  test('makes the same state from its log, and from a snapshot and the tail after it', () => {
-    fc.assert(
+  test('makes the same state from its log, and from a snapshot and the tail after it', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 40 }), fc.nat(), (steps, cut) => {
         const cluster = new ExampleCluster().activate().withBrokers(2);
         for (const [index, next] of steps.entries()) {

@@ -7,8 +7,8 @@ const brokersOf = (racks: readonly (string | null)[], fenced: readonly number[] 
   racks.map((rack, id): UsableBroker => ({ id, rack, fenced: fenced.includes(id) }));
 
 suite('placement', () => {
-  test('uses each broker once per partition, leads on living ones, spreads over racks', () => {
-    fc.assert(
+  test('uses each broker once per partition, leads on living ones, spreads over racks', async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.constantFrom('a', 'b', 'c', null), { minLength: 1, maxLength: 9 }),
         fc.array(fc.nat(8)),
@@ -44,8 +44,8 @@ suite('placement', () => {
     );
   });
 
-  test('puts replicas on as many hosts as there are, and as many on each', () => {
-    fc.assert(
+  test('puts replicas on as many hosts as there are, and as many on each', async () => {
+    await fc.assert(
       fc.property(
         fc.integer({ min: 1, max: 4 }),
         fc.integer({ min: 1, max: 4 }),

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { errorCode } from '@odradek/wire/errors';
 import { type SiteAction, termOfEpoch } from '@odradek/wire/site-model';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { aclOperation, aclPatternType, aclPermission, aclResourceType } from './acls.ts';
 import type { FollowSite } from './commands.ts';
 import { linkedPartitionOf } from './link-state.ts';
@@ -139,7 +139,7 @@ function failOver(from: ExampleCluster, to: ExampleCluster): void {
     for (const { leaderEpoch } of partitions) assert.equal(termOfEpoch(leaderEpoch), term);
 }
 
-test('a standby has what the active site had at one moment, in both directions', () => {
+test('a standby has what the active site had at one moment, in both directions', async () => {
   const property = fc.property(fc.array(changes, { maxLength: 40, size: 'max' }), (history) => {
     let [active, standby] = newPair();
     const producerIds: number[] = [];
@@ -164,7 +164,7 @@ test('a standby has what the active site had at one moment, in both directions',
     }
     assert.equal(new Set(producerIds).size, producerIds.length);
   });
-  fc.assert(property, { seed: 1, numRuns: 150 });
+  await fc.assert(property, { seed: 1, numRuns: 150 });
 });
 
 test('a point with a gap is not stored, and a takeover cuts at the last one that was', () => {
@@ -202,7 +202,7 @@ test('a point with a gap is not stored, and a takeover cuts at the last one that
   assert.equal(send(standby, { term: 0 }).errorCode, errorCode.INVALID_REQUEST);
 });
 
-test('a standby keeps the latest point, in whichever order the points arrive', () => {
+test('a standby keeps the latest point, in whichever order the points arrive', async () => {
   const events = fc.record({
     type: fc.constantFrom('write', 'election', 'unclean election', 'grow'),
     partition: fc.nat(2),
@@ -236,7 +236,7 @@ test('a standby keeps the latest point, in whichever order the points arrive', (
       assert.deepEqual(pointOfTopic(standby.state, 'a'), points[latest]?.partitions);
     }
   });
-  fc.assert(property, { seed: 1, numRuns: 150 });
+  await fc.assert(property, { seed: 1, numRuns: 150 });
 });
 
 test('metadata that has gone back deletes nothing at the standby', () => {

@@ -230,8 +230,8 @@ function live(life: Life, { type, at }: { type: string; at: number }): void {
 }
 
 suite('a group in any order of events', () => {
-  test('keeps its promises, and forgets nobody who waits', () => {
-    fc.assert(
+  test('keeps its promises, and forgets nobody who waits', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 150, size: 'max' }), (steps) => {
         const life = new Life();
         for (const each of steps) live(life, each);
@@ -250,8 +250,8 @@ suite('a group in any order of events', () => {
     );
   });
 
-  test('ends in one stable generation when everyone behaves', () => {
-    fc.assert(
+  test('ends in one stable generation when everyone behaves', async () => {
+    await fc.assert(
       fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
         const life = new Life();
         for (const each of steps) live(life, each);

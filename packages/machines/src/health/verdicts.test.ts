@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { BrokerView } from './suspects.ts';
 import { type Cause, NO_PEER, type Symptom } from './symptoms.ts';
 import { type Verdict, Verdicts } from './verdicts.ts';
@@ -105,13 +105,13 @@ test('a sick broker is named but kept while another one is down', () => {
   assert.equal(named(verdicts), '2 slow-disk (kept)');
 });
 
-test('whichever links of one broker are reported, the verdict names it and no third one', () => {
+test('whichever links of one broker are reported, the verdict names it and no third one', async () => {
   const clusters = fc.integer({ min: 3, max: 7 }).chain((count) => {
     const id = fc.integer({ min: 1, max: count });
     const reports = fc.array(fc.tuple(id, fc.boolean()), { minLength: 1 });
     return fc.tuple(fc.constant(count), id, reports);
   });
-  fc.assert(
+  await fc.assert(
     fc.property(clusters, ([count, sick, reports]) => {
       const symptoms: Record<number, Symptom[]> = {};
       for (const [other, isOwnReport] of reports) {
@@ -126,7 +126,7 @@ test('whichever links of one broker are reported, the verdict names it and no th
   );
 });
 
-test('fewer than half of the brokers are avoided, whatever is reported', () => {
+test('fewer than half of the brokers are avoided, whatever is reported', async () => {
   const id = fc.integer({ min: 1, max: 6 });
   const ownCause = fc.constantFrom<Cause>('slow-disk', 'wrong-clock', 'no-descriptors');
   const symptom = fc.oneof(
@@ -134,7 +134,7 @@ test('fewer than half of the brokers are avoided, whatever is reported', () => {
     fc.tuple(ownCause, fc.integer({ min: 1, max: 20 })).map(([cause, level]) => own(cause, level)),
   );
   const step = fc.array(fc.tuple(id, fc.array(symptom, { maxLength: 2 })), { maxLength: 4 });
-  fc.assert(
+  await fc.assert(
     fc.property(id, fc.array(step, { maxLength: 6 }), (count, steps) => {
       const judged = new Judged(count);
       for (const symptoms of steps) {

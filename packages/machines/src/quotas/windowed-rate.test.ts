@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { WindowedRate } from './windowed-rate.ts';
 
 const windows = { count: 11, sizeMs: 1000 };
@@ -37,12 +37,12 @@ suite('a rate over windows', () => {
     assert.equal(rate.rate(100), before);
   });
 
-  test('asks for silence exactly when it is over its bound, and counts no more than there was', () => {
+  test('asks for silence exactly when it is over its bound, and counts no more than there was', async () => {
     const amounts = fc.array(fc.tuple(fc.nat(5000), fc.integer({ min: 1, max: 3000 })), {
       minLength: 1,
       maxLength: 60,
     });
-    fc.assert(
+    await fc.assert(
       fc.property(amounts, fc.integer({ min: 1, max: 1000 }), (recorded, bound) => {
         const rate = new WindowedRate(windows);
         let nowMs = 0;

@@ -35,16 +35,7 @@ interface Broker {
 }
 
 type Kind =
-  | 'append'
-  | 'fetch'
-  | 'tell'
-  | 'decide'
-  | 'lose'
-  | 'pass'
-  | 'kill'
-  | 'start'
-  | 'fence'
-  | 'elect';
+  'append' | 'fetch' | 'tell' | 'decide' | 'lose' | 'pass' | 'kill' | 'start' | 'fence' | 'elect';
 type Step = { readonly kind: Kind; readonly a: number; readonly b: number };
 
 const IDS = [1, 2, 3];
@@ -333,9 +324,9 @@ const step: fc.Arbitrary<Step> = fc.record({
 });
 
 for (const minInSync of [1, 2]) {
-  test(`no in-sync replica lacks what was committed, with ${minInSync} that must have it`, () => {
+  test(`no in-sync replica lacks what was committed, with ${minInSync} that must have it`, async () => {
     let committed = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(step, { minLength: 100, maxLength: 300, size: 'max' }), (steps) => {
         const model = new Model(minInSync);
         for (const each of steps) model.step(each);

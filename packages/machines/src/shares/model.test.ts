@@ -330,7 +330,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 );
 
 suite('a share partition against a model of single records', () => {
-  test('each record is delivered to one at a time, and is done with in the end', () => {
+  test('each record is delivered to one at a time, and is done with in the end', async () => {
     const sizes = fc
       .array(fc.integer({ min: 1, max: 12 }), { minLength: 5, maxLength: 12 })
       .map((some) => {
@@ -343,7 +343,7 @@ suite('a share partition against a model of single records', () => {
         if (left > 0) cut.push(left);
         return cut.filter((size) => size > 0);
       });
-    fc.assert(
+    await fc.assert(
       fc.property(sizes, fc.array(step, { maxLength: 60, size: 'max' }), (batches, steps) => {
         const model = new Model(batches);
         for (const each of steps) {

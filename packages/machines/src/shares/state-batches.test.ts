@@ -53,12 +53,12 @@ suite('combining stored states', () => {
     test(name, () => assert.equal(show(combineBatches(soFar, added, startOffset)), expected));
   }
 
-  test('it is the greatest of each offset, in any order, and as short as can be', () => {
+  test('it is the greatest of each offset, in any order, and as short as can be', async () => {
     const arbitrary = fc
       .tuple(fc.nat(30), fc.nat(8), fc.constantFrom(0, 2, 4), fc.integer({ min: 1, max: 3 }))
       .map(([first, length, state, count]) => batch(first, first + length, state, count));
     const lists = fc.array(arbitrary, { maxLength: 8 });
-    fc.assert(
+    await fc.assert(
       fc.property(lists, lists, fc.integer({ min: -1, max: 40 }), (soFar, added, start) => {
         const combined = combineBatches(soFar, added, start);
         for (let offset = 0; offset < 40; offset++) {

@@ -67,12 +67,7 @@ export interface ForgetExpired {
 }
 
 export type TransactionCommand =
-  | InitProducerId
-  | AddPartitions
-  | EndTransaction
-  | AbortTimedOut
-  | Complete
-  | ForgetExpired;
+  InitProducerId | AddPartitions | EndTransaction | AbortTimedOut | Complete | ForgetExpired;
 
 export interface TransactionReply {
   readonly errorCode: number;

@@ -194,10 +194,10 @@ function take(life: Life, taken: Step): void {
 
 suite('the life of a transactional id', () => {
   for (const version of [0, 2] as const) {
-    test(`is what the model says, in version ${version}`, () => {
+    test(`is what the model says, in version ${version}`, async () => {
       let completed = 0;
       let fenced = 0;
-      fc.assert(
+      await fc.assert(
         fc.property(fc.array(step, { maxLength: 60, size: 'max' }), (steps) => {
           const life = new Life(version);
           life.init(life.clients[0]!, false);

@@ -9,12 +9,7 @@
 import { assert } from '@odradek/world/assert';
 
 export type TransactionPhase =
-  | 'Empty'
-  | 'Ongoing'
-  | 'PrepareCommit'
-  | 'PrepareAbort'
-  | 'CompleteCommit'
-  | 'CompleteAbort';
+  'Empty' | 'Ongoing' | 'PrepareCommit' | 'PrepareAbort' | 'CompleteCommit' | 'CompleteAbort';
 
 /**
  * The client's transaction version: from 2 on, its epoch increases with each transaction (KIP-890).

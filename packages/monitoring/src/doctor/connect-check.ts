@@ -147,7 +147,7 @@ async function statusesIn(patient: Patient, name: string): Promise<JobStatus[]> 
     const end = ends.get(nameOf(each));
     if (end === undefined)
       throw new ClientError(`${nameOf(each)} has no leader that knows its end`);
-    for (let offset = starts.get(nameOf(each)) ?? 0; offset < end; ) {
+    for (let offset = starts.get(nameOf(each)) ?? 0; offset < end;) {
       const batches = await admin.readReplica({ ...each, broker: each.leader, offset }, how);
       const last = [...batchPositions(batches)].at(-1);
       if (last === undefined) throw new ClientError(`${nameOf(each)} cannot be read at ${offset}`);

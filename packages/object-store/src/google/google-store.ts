@@ -104,7 +104,7 @@ export class GoogleStore implements ConditionalStore {
   async *list(prefix: string): AsyncGenerator<StoredObject> {
     const own = this.#location.prefix;
     const query = `?maxResults=1000&fields=${LISTED}&prefix=${encodeURIComponent(own + prefix)}`;
-    for (let more = ''; ; ) {
+    for (let more = ''; ;) {
       const path = this.#objects + query + more;
       const page: Listing = jsonIn(await this.#send({ method: 'GET', path, key: prefix }));
       if (page.kind !== 'storage#objects')

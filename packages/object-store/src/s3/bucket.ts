@@ -151,7 +151,7 @@ export class S3Bucket {
   /** In the order of the keys. */
   async *list(prefix: string, { pageSize = 1000, after = '' } = {}): AsyncGenerator<ListedObject> {
     const query = `?list-type=2&max-keys=${pageSize}&prefix=${encodeURIComponent(prefix)}`;
-    for (let more = after && `&start-after=${encodeURIComponent(after)}`; ; ) {
+    for (let more = after && `&start-after=${encodeURIComponent(after)}`; ;) {
       const page = await this.#read<Listing>(
         await this.#send('GET', query + more),
         'ListBucketResult',

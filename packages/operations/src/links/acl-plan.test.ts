@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import type { AclEntry } from '@odradek/client/any-world';
 import { parseConfig } from '@odradek/world/settings';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type AclPlan, type AclSituation, aclKey, planAcls } from './acl-plan.ts';
 import { linkSettings } from './settings.ts';
 import { aclChoiceOf } from './sync-acls.ts';
@@ -198,9 +198,9 @@ const choices = [{}, {}, { 'acls.include': 'topic;a.*' }, { 'acls.exclude': '.*;
   choiceOf,
 );
 
-test('nobody may do to a copy what the source forbids, and no step of a sync opens anything else', () => {
+test('nobody may do to a copy what the source forbids, and no step of a sync opens anything else', async () => {
   const histories = fc.array(events, { maxLength: 40, size: 'max' });
-  fc.assert(
+  await fc.assert(
     fc.property(histories, fc.constantFrom(...choices), fc.boolean(), (all, choice, hasRoles) => {
       const history = new History(choice, hasRoles);
       for (const event of all) {

@@ -68,7 +68,7 @@ async function latestValues(
       return (await admin.listOffsets([{ topic, partition, timestamp }], how))[0]?.offset ?? 0;
     };
     const end = await offsetAt(SpecialTime.latest);
-    for (let offset = await offsetAt(SpecialTime.earliest); offset < end; ) {
+    for (let offset = await offsetAt(SpecialTime.earliest); offset < end;) {
       const block = await admin.readBlock({ topic, topicId, partition, offset }, { signal });
       for (const { key, value } of block) {
         if (value === null) values.delete(String(key));

@@ -69,9 +69,9 @@ suite('the only voter', () => {
     assert.deepEqual(node.step({ type: 'durable', nowMs: 2, endOffset: 1 }), []);
   });
 
-  test('never leads an epoch twice, and never goes back, over any number of starts', () => {
+  test('never leads an epoch twice, and never goes back, over any number of starts', async () => {
     const start = fc.record({ appended: fc.nat(5), fileLost: fc.boolean() });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(start, { maxLength: 12 }), (starts) => {
         let election: ElectionState = noElection;
         let committed = 0;

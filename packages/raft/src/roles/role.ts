@@ -6,12 +6,7 @@ import type { ElectionState } from '../election-state.ts';
 import type { ReplicaKey, VoterEndpoint } from '../voters.ts';
 
 export type RoleName =
-  | 'unattached'
-  | 'follower'
-  | 'prospective'
-  | 'candidate'
-  | 'leader'
-  | 'resigned';
+  'unattached' | 'follower' | 'prospective' | 'candidate' | 'leader' | 'resigned';
 
 export interface Role {
   readonly name: RoleName;

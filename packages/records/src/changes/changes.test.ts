@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { builderOf } from '../columns/builder.ts';
 import { type Draft, mergedAll, type StructDraft } from '../formats/draft.ts';
 import { draftsOf } from '../formats/schema-drafts.ts';
@@ -103,7 +103,7 @@ test('keys of any versions are the same exactly if their values are', async () =
     part: fc.constantFrom('', '0', 'eu', '\0'),
     tenant: fc.constantFrom('eu', 'us', '', null),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(keys, { minLength: 40, maxLength: 60 }), (all) => {
       const pairs = all.map(({ version, knowledge, id, part, tenant }) => {
         const { fields } = JSON.parse(versions[version]!.text) as { fields: { name: string }[] };

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { select } from '@odradek/sql/testing/in-duckdb';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { buffersOf, builderOf } from './builder.ts';
 
 test('chunks keep their values across growth, nulls, truncation and transfer', async () => {
@@ -10,11 +10,13 @@ test('chunks keep their values across growth, nulls, truncation and transfer', a
   assert.ok(items.layout === 'bytes');
   const lists = fc.option(fc.array(fc.option(fc.string({ unit: 'binary', maxLength: 40 }))));
   const expected: unknown[] = [];
-  const chunks = [2048, 1, 700].map((count, seed) => {
-    for (const [list, isUndone] of fc.sample(fc.tuple(lists, fc.boolean()), {
-      numRuns: count,
-      seed,
-    })) {
+  const samples = await Promise.all(
+    [2048, 1, 700].map((numRuns, seed) =>
+      fc.sample(fc.tuple(lists, fc.boolean()), { numRuns, seed }),
+    ),
+  );
+  const chunks = samples.map((sample) => {
+    for (const [list, isUndone] of sample) {
       const before = builder.count;
       for (const round of isUndone ? ['half', 'whole', 'kept'] : ['kept']) {
         builder.truncate(before);

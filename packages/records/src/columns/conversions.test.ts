@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { query, select } from '@odradek/sql/testing/in-duckdb';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type SqlType, typeText } from '../model/types.ts';
 import { builderOf } from './builder.ts';
 import { fromText } from './conversions.ts';
@@ -59,7 +59,7 @@ test('a number fits an integer or a decimal exactly if no digit is lost', async 
   for (const type of [...decimals, ...kinds.map((kind): SqlType => ({ kind }))]) {
     const scale = type.kind === 'decimal' ? type.scale : 0;
     const extra = fc.constantFrom('', '', '0', '0'.repeat(25), '1', `${'0'.repeat(25)}1`);
-    const cases = fc.sample(fc.tuple(integers, extra, fc.nat(3)), 300);
+    const cases = await fc.sample(fc.tuple(integers, extra, fc.nat(3)), { numRuns: 300 });
     const texts = cases.map(([unscaled, more, shift]) => {
       const written = withPoint(BigInt(`${unscaled}${more}`), scale + more.length + shift);
       return shift === 0 ? written : `${written}e${shift}`;
@@ -77,7 +77,7 @@ test('a fraction becomes the nearest double', async () => {
     fc.tuple(integers, fc.integer({ min: 1, max: 25 })).map((parts) => withPoint(...parts)),
     fc.tuple(fc.integer(), fc.integer({ min: -30, max: 30 })).map((parts) => parts.join('E')),
   );
-  await assertLikeCast({ kind: 'double' }, fc.sample(texts, 2000));
+  await assertLikeCast({ kind: 'double' }, await fc.sample(texts, { numRuns: 2000 }));
 });
 
 test('dates, times and UUIDs are those that DuckDB reads', async () => {
@@ -102,7 +102,8 @@ test('dates, times and UUIDs are those that DuckDB reads', async () => {
     [{ kind: 'timestamptz_ns' }, joined(nearDate, 'T', nanos, offset)],
     [{ kind: 'uuid' }, fc.uuid()],
   ];
-  for (const [type, texts] of cases) await assertLikeCast(type, fc.sample(texts, 500));
+  for (const [type, texts] of cases)
+    await assertLikeCast(type, await fc.sample(texts, { numRuns: 500 }));
 });
 
 test('what would be rounded or guessed is a misfit', async () => {

@@ -10,7 +10,7 @@ export class Nulls {
 
   has(row: number): boolean {
     const rows = this.#rows;
-    for (let low = 0, high = rows.length; low < high; ) {
+    for (let low = 0, high = rows.length; low < high;) {
       const middle = (low + high) >>> 1;
       const found = rows[middle] ?? 0;
       if (found === row) return true;

@@ -71,7 +71,7 @@ export async function* blocksOfTopics(
   await consumer.assign(places, { signal });
   for (const range of ranges) consumer.seek(placeOf(range), range.start);
 
-  for (let lastBlockMs = clock.monotonicMs(); open.size > 0; ) {
+  for (let lastBlockMs = clock.monotonicMs(); open.size > 0;) {
     const blocks = await consumer.poll({ timeoutMs: POLL_MS, signal }).catch((error: unknown) => {
       throw isBrokerError(error, 'OFFSET_OUT_OF_RANGE') ? deleted(ranges) : error;
     });

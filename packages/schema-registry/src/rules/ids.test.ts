@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HttpError } from '@odradek/rest';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { contextOf } from '../model/subjects.ts';
 import {
   decodeEntry,
@@ -105,7 +105,7 @@ const importedId = fc.constantFrom(1, 100_001, 2 ** 20 - 2, 2 ** 20, 2 ** 21 - 1
 
 test('no id is given out twice, whatever was imported or restored and whatever the failovers lose', () =>
   fc.assert(
-    fc.asyncProperty(importedId, fc.array(step, { minLength: 20 }), async (imported, steps) => {
+    fc.property(importedId, fc.array(step, { minLength: 20 }), async (imported, steps) => {
       const registry = new Registry();
       await registry.import('imported', imported);
       let given = new Set([`${contextOf('imported')} ${imported}`]);

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { HttpError } from '@odradek/rest';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { guidOf } from '../model/schema.ts';
 import type { Catalog } from '../rules/catalog.ts';
 import { deleteSubject, deleteVersion } from '../rules/delete.ts';
@@ -41,36 +41,33 @@ function contentOf(state: RegistryState): unknown {
 }
 
 test('a compacted topic gives the same state, and no id ever means two schemas', async () => {
-  const property = fc.asyncProperty(
-    fc.array(step, { minLength: 20, maxLength: 60 }),
-    async (steps) => {
-      const state = new RegistryState();
-      const catalog: Catalog = { state, parser: new SchemaParser(state), defaultLevel: 'NONE' };
-      const log: StoredRecord[] = [];
-      const schemasById = new Map<string, string>();
-      for (const each of steps) {
-        const decision = await decide(catalog, each).catch((error) =>
-          assert.ok(error instanceof HttpError),
-        );
-        for (const entry of decision?.entries ?? []) {
-          log.push(encodeEntry(entry));
-          state.apply(decodeEntry(log.at(-1)!)!);
-          if (entry.type !== 'version') continue;
-          const { subject, id, schema } = entry.version;
-          const key = `${subject.startsWith(':')} ${id}`;
-          assert.equal(schemasById.get(key) ?? schema, schema);
-          schemasById.set(key, schema);
-        }
+  const property = fc.property(fc.array(step, { minLength: 20, maxLength: 60 }), async (steps) => {
+    const state = new RegistryState();
+    const catalog: Catalog = { state, parser: new SchemaParser(state), defaultLevel: 'NONE' };
+    const log: StoredRecord[] = [];
+    const schemasById = new Map<string, string>();
+    for (const each of steps) {
+      const decision = await decide(catalog, each).catch((error) =>
+        assert.ok(error instanceof HttpError),
+      );
+      for (const entry of decision?.entries ?? []) {
+        log.push(encodeEntry(entry));
+        state.apply(decodeEntry(log.at(-1)!)!);
+        if (entry.type !== 'version') continue;
+        const { subject, id, schema } = entry.version;
+        const key = `${subject.startsWith(':')} ${id}`;
+        assert.equal(schemasById.get(key) ?? schema, schema);
+        schemasById.set(key, schema);
       }
-      const restored = new RegistryState();
-      for (const stored of log) {
-        const isKept =
-          stored.value !== null && log.findLast(({ key }) => key === stored.key) === stored;
-        if (isKept) restored.apply(decodeEntry(stored)!);
-      }
-      assert.deepEqual(contentOf(restored), contentOf(state));
-    },
-  );
+    }
+    const restored = new RegistryState();
+    for (const stored of log) {
+      const isKept =
+        stored.value !== null && log.findLast(({ key }) => key === stored.key) === stored;
+      if (isKept) restored.apply(decodeEntry(stored)!);
+    }
+    assert.deepEqual(contentOf(restored), contentOf(state));
+  });
   await fc.assert(property, { seed: 19, numRuns: 150 });
 });
 

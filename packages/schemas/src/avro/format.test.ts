@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { parseJson } from '../model/json-text.ts';
 import { avro } from './format.ts';
 
@@ -37,10 +37,10 @@ test('only new schemas need a valid namespace', () => {
   assert.equal(avro.parse(JSON.stringify(record('my-db.A'))).name, 'my-db.A');
 });
 
-test('every long is exact, as bytes and as JSON', () => {
+test('every long is exact, as bytes and as JSON', async () => {
   const codec = parse('long').codec();
   assert.deepEqual(codec.encode(-(2n ** 63n)), hex('ffffffffffffffffff01'));
-  fc.assert(
+  await fc.assert(
     fc.property(fc.bigInt(), fc.integer({ min: 1, max: 64 }), (random, bits) => {
       const long = BigInt.asIntN(bits, random);
       const value = codec.decode(codec.encode(long));

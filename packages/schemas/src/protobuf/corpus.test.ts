@@ -4,7 +4,7 @@
  */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import protobufjs from 'protobufjs';
 import { protobuf } from './format.ts';
 import { scalarTypes } from './syntax/tree.ts';
@@ -102,9 +102,9 @@ function survives(reader: Side, writer: Side, fields: readonly Field[]): boolean
   }
 }
 
-test('verdicts in both directions are those of decoding with protobufjs', () => {
+test('verdicts in both directions are those of decoding with protobufjs', async () => {
   let compatible = 0;
-  for (const pair of fc.sample(fc.array(changes, { minLength: 2, maxLength: 5 }), {
+  for (const pair of await fc.sample(fc.array(changes, { minLength: 2, maxLength: 5 }), {
     seed: 5,
     numRuns: PAIRS,
   })) {

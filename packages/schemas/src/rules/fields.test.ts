@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { compileRules, loadFormat, type Rule, type SchemaType } from '../index.ts';
 
 const [CLEAR, MASKED] = ['clear', '***'];
@@ -186,7 +186,7 @@ for (const [type, schemaOf] of [
   ['JSON', jsonOf],
 ] as const) {
   test(`${type}: a rule changes exactly the tagged fields, however they are reached`, async () => {
-    const property = fc.asyncProperty(model, async (records) => {
+    const property = fc.property(model, async (records) => {
       const names: string[] = [];
       const seen = new Set<Field>();
       const expected = sampleOf(records, (field, name, path) => {

@@ -35,9 +35,7 @@ const states: Readonly<Record<string, SqlState>> = {
 };
 
 type Serialization =
-  | 'json_serialize_sql(?)'
-  | 'json_deserialize_sql(?)'
-  | `json_serialize_plan(?, ${string})`;
+  'json_serialize_sql(?)' | 'json_deserialize_sql(?)' | `json_serialize_plan(?, ${string})`;
 
 interface Settings {
   readonly directory: string;

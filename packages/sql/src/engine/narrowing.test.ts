@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { DuckDBInstance } from '@duckdb/node-api';
 import { isLongRun } from '@odradek/world/testing/run-length';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { jsonRecords, resultOf, rowsOf, testCluster } from '../testing/test-cluster.ts';
 
 const cluster = await testCluster();
@@ -15,8 +15,8 @@ const seed = Number(process.env['ODRADEK_SEED'] ?? 1);
 const PARTITIONS = 3;
 const BASE_MS = Date.UTC(2026, 0, 1);
 /** Times are out of order, and keys are in several partitions. */
-const records = fc
-  .sample(
+const records = (
+  await fc.sample(
     fc.record({
       key: fc.nat(12),
       jitter: fc.integer({ min: -6, max: 6 }),
@@ -24,13 +24,13 @@ const records = fc
     }),
     { seed, numRuns: 90 },
   )
-  .map(({ key, jitter, n }, index) => ({
-    key: `k${key}`,
-    n,
-    partition: index % PARTITIONS,
-    offset: Math.floor(index / PARTITIONS),
-    timestamp: BASE_MS + 20 + index + jitter,
-  }));
+).map(({ key, jitter, n }, index) => ({
+  key: `k${key}`,
+  n,
+  partition: index % PARTITIONS,
+  offset: Math.floor(index / PARTITIONS),
+  timestamp: BASE_MS + 20 + index + jitter,
+}));
 await cluster.fill(
   't',
   records.map(({ key, n, partition, timestamp }) => ({
@@ -103,7 +103,7 @@ test('conditions never change the answer', async () => {
   );
   const sorted = (rows: readonly unknown[]) => rows.map((row) => JSON.stringify(row)).sort();
   await fc.assert(
-    fc.asyncProperty(fc.constantFrom(...shapes), condition, condition, async (shape, a, b) => {
+    fc.property(fc.constantFrom(...shapes), condition, condition, async (shape, a, b) => {
       const expected = (await oracle.runAndReadAll(shape(a, b))).getRowsJson();
       assert.deepEqual(sorted(await rowsOf(session, shape(a, b))), sorted(expected));
     }),

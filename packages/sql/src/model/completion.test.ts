@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { completionsAt, type Known, tablesIn } from './completion.ts';
 
 const varchar = { kind: 'varchar' } as const;
@@ -62,9 +62,9 @@ test('completes keywords in the case that was typed, and nothing in texts or com
     assert.deepEqual(choicesAt(marked), []);
 });
 
-test('any text can be completed at any place, and a completed topic is found again', () => {
+test('any text can be completed at any place, and a completed topic is found again', async () => {
   const words = ['FROM ', 'SELECT ', 'latest', '(', ')', '"', "'", '.', ',', ';', 'o', ' ', '-'];
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(fc.constantFrom(...words)), fc.nat(), (parts, place) => {
       const text = parts.join('');
       const index = place % (text.length + 1);

@@ -23,7 +23,7 @@ const patterns: readonly (readonly [Token['kind'] | undefined, RegExp])[] = [
 /** Leaves out comments. A number is a word. */
 export function tokensOf(text: string): Token[] {
   const tokens: Token[] = [];
-  for (let start = 0; start < text.length; ) {
+  for (let start = 0; start < text.length;) {
     const { kind, end } = text.startsWith('/*', start)
       ? commentAt(text, start)
       : matchAt(text, start);

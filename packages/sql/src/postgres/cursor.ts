@@ -78,7 +78,7 @@ export class Cursor {
       return { type: 'complete', tag: `MOVE ${Number(isOnRow)}`, warnings: [] };
     }
     const batches = this.#fetched(direction);
-    for (let total = 0; ; ) {
+    for (let total = 0; ;) {
       const next = await batches.next();
       if (next.done)
         return { type: 'complete', tag: `MOVE ${total}`, warnings: next.value.warnings };

@@ -5,7 +5,7 @@ import { type TestContext, test } from 'node:test';
 import type { ServerTls } from '@odradek/world';
 import { exampleCertificates } from '@odradek/world/contract';
 import { until } from '@odradek/world/testing';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { PostgresServer } from './server.ts';
 import { FakeSessions } from './testing/fake-sessions.ts';
 import {
@@ -431,9 +431,9 @@ test('after any messages, in order or damaged, the session goes on', async (t) =
     maxLength: 20,
     size: 'max',
   });
-  const property = fc.asyncProperty(messages, async (all) => {
+  const property = fc.property(messages, async (all) => {
     client.send(...all, sync, query('ROLLBACK; DISCARD ALL; rows 7'));
-    for (let last; last !== 'C SELECT 7'; ) {
+    for (let last; last !== 'C SELECT 7';) {
       last = await client.next();
       assert.doesNotMatch(last, /^closed|^E FATAL|XX000/, client.lastError);
     }
@@ -447,7 +447,7 @@ test('any bytes end in an error or a closed connection, before and after the log
   const { connect, server } = await start(t);
   const valid = Buffer.concat([request(SSL), startUp({ options: '-c jit=on' }), query('rows 1')]);
   const changes = fc.array(fc.tuple(fc.nat(valid.length - 1), fc.nat(255)), { maxLength: 3 });
-  const property = fc.asyncProperty(changes, fc.uint8Array(), async (all, rest) => {
+  const property = fc.property(changes, fc.uint8Array(), async (all, rest) => {
     const bytes = Buffer.concat([valid, rest]);
     for (const [at, byte] of all) bytes[at] = byte;
     using client = connect();

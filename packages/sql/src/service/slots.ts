@@ -72,7 +72,7 @@ export class Slots {
     const open = this.#running.filter(
       (each) => each.connection !== undefined && !each.signal.aborted,
     );
-    for (let waiting = this.#waiting; waiting.includes(taker); ) {
+    for (let waiting = this.#waiting; waiting.includes(taker);) {
       const connections = new Set(waiting.map(({ connection }) => connection));
       const held = open.filter(({ connection }) => connections.has(connection));
       const blocked = waiting.filter((each) => !this.#hasRoom(each, held));

@@ -78,7 +78,7 @@ export class BlockTable {
       compareKey(this.#block, last, key) >= 0;
     if (!isLoaded) this.#load(this.#table.from(key));
     let low = 0;
-    for (let high = this.#positions.length; low < high; ) {
+    for (let high = this.#positions.length; low < high;) {
       const middle = (low + high) >>> 1;
       if (compareKey(this.#block, this.#positions[middle] ?? 0, key) < 0) low = middle + 1;
       else high = middle;

@@ -3,7 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { serdes } from '@odradek/client';
 import { isLongRun } from '@odradek/world/testing/run-length';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type KTable, StreamsBuilder, TopologyTestDriver } from '../index.ts';
 import { playApplication } from '../testing/application.ts';
 
@@ -176,8 +176,8 @@ const histories = fc.array(
   { maxLength: 25, size: 'max' },
 );
 
-test('totals of any tree of tables are those of its final rows', () => {
-  fc.assert(
+test('totals of any tree of tables are those of its final rows', async () => {
+  await fc.assert(
     fc.property(trees, histories, (tree, changes) => {
       const builder = new StreamsBuilder();
       const built = new Map<string, Table>();
@@ -203,7 +203,7 @@ const settings = fc.record({
 });
 
 test('so they are with partitions, a cache and a restart', async () => {
-  const property = fc.asyncProperty(trees, histories, settings, (tree, changes, given) =>
+  const property = fc.property(trees, histories, settings, (tree, changes, given) =>
     playApplication(async (app) => {
       const { optimize, ...options } = given;
       await app.client.admin().createTopics(TOPICS.map((name) => ({ name, partitions: 2 })));

@@ -3,7 +3,7 @@ import { mkdtempDisposableSync, readdirSync, readFileSync, writeFileSync } from 
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { DiskStore } from '../disk/disk-store.ts';
 import { DamagedStoreError } from '../errors.ts';
 import { SqliteDatabase } from './sqlite-database.ts';
@@ -27,7 +27,7 @@ function open(directory: string): DiskStore {
   return new DiskStore(directory, new SqliteDatabase(directory));
 }
 
-test('a store on disk acts like a sorted map that falls back to its last checkpoint', () => {
+test('a store on disk acts like a sorted map that falls back to its last checkpoint', async () => {
   const steps = fc.array(fc.tuple(actions, bytes, bytes), { minLength: 100, maxLength: 200 });
   const property = fc.property(steps, (all) => {
     using directory = mkdtempDisposableSync(join(tmpdir(), 'odradek-store-'));
@@ -71,7 +71,7 @@ test('a store on disk acts like a sorted map that falls back to its last checkpo
     }
     store.close();
   });
-  fc.assert(property, { seed: 1, numRuns: 10 });
+  await fc.assert(property, { seed: 1, numRuns: 10 });
 });
 
 test('damage in the middle of the file is an error, after which nothing is saved', () => {

@@ -35,7 +35,7 @@ export class SqliteDatabase implements Database {
 
   constructor(directory: string) {
     this.#directory = directory;
-    // Loaded on first use, because Node 22 prints a warning for it.
+    // Loaded on first use, so that an application without stores on disk does not pay for it.
     const sqlite = getBuiltinModule('node:sqlite');
     this.#sqlite = this.#guard(() => new sqlite.DatabaseSync(join(directory, 'store.sqlite')));
     try {

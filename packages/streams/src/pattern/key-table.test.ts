@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { KeyState } from './key-state.ts';
 import { KeyTable } from './key-table.ts';
 
-test('the table agrees with a Map while it grows and shrinks, also if hashes collide', () => {
+test('the table agrees with a Map while it grows and shrinks, also if hashes collide', async () => {
   const keys = fc.array(fc.nat(150).map(String), { maxLength: 300, size: 'max' });
   const property = fc.property(keys, fc.boolean(), (toggled, collides) => {
     const table = new KeyTable();
@@ -21,5 +21,5 @@ test('the table agrees with a Map while it grows and shrinks, also if hashes col
       }
     }
   });
-  fc.assert(property, { seed: 1 });
+  await fc.assert(property, { seed: 1 });
 });

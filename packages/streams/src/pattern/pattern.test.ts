@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { serdes } from '@odradek/client/any-world';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type Matched,
   pattern,
@@ -142,7 +142,7 @@ test('the state of another pattern is refused', () => {
   assert.throws(() => after.send('a2'), /cannot restore test-state-changelog.*new name/);
 });
 
-test('a changelog that is cut anywhere can be restored, and is empty once all has timed out', () => {
+test('a changelog that is cut anywhere can be restored, and is empty once all has timed out', async () => {
   const sought = a
     .oneOrMore()
     .followedBy('b')
@@ -167,5 +167,5 @@ test('a changelog that is cut anywhere can be restored, and is empty once all ha
       ['t'],
     );
   });
-  fc.assert(property, { seed: 1, numRuns: 100 });
+  await fc.assert(property, { seed: 1, numRuns: 100 });
 });

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { serdes } from '@odradek/client/any-world';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type Query,
   SessionWindows,
@@ -76,7 +76,7 @@ test('a query that cannot be answered says why', () => {
   assert.throws(() => query({ ...a, asOfMs: 1 }), /needs a versioned store/);
 });
 
-test('a range has the keys that filtering a sorted list gives', () => {
+test('a range has the keys that filtering a sorted list gives', async () => {
   const bytes = { key: serdes.buffer, value: serdes.string };
   const key = fc
     .array(fc.constantFrom(0, 1, 255), { maxLength: 3 })
@@ -111,5 +111,5 @@ test('a range has the keys that filtering a sorted list gives', () => {
     );
     assert.equal(isTruncated, expected.length > limit);
   });
-  fc.assert(property, { seed: 1, numRuns: 300 });
+  await fc.assert(property, { seed: 1, numRuns: 300 });
 });

@@ -4,9 +4,9 @@ import * as fc from 'fast-check';
 import { bufferOf, byteString, longAt, longBytes } from './bytes.ts';
 import { count } from './counts.ts';
 
-test('numbers are eight bytes, as Java writes them', () => {
+test('numbers are eight bytes, as Java writes them', async () => {
   const whole = fc.maxSafeInteger();
-  fc.assert(
+  await fc.assert(
     fc.property(whole, fc.string(), (number, before) => {
       const bytes = longBytes(number);
       const java = Buffer.alloc(8);
@@ -19,9 +19,9 @@ test('numbers are eight bytes, as Java writes them', () => {
   );
 });
 
-test('texts are the bytes of their UTF-8, and compare as those do', () => {
+test('texts are the bytes of their UTF-8, and compare as those do', async () => {
   const text = fc.string({ unit: 'binary' });
-  fc.assert(
+  await fc.assert(
     fc.property(text, text, (a, b) => {
       const [first, second] = [byteString(a), byteString(b)];
       assert.deepEqual(bufferOf(first), Buffer.from(a));

@@ -95,7 +95,7 @@ export class GlobalStores {
   /** Waits for asynchronous deserializers, until the stores have all records that were read. */
   async settle(): Promise<void> {
     const { world, signal } = this.#parts;
-    for (let waitCount = 0; this.task.isDeserializing; ) {
+    for (let waitCount = 0; this.task.isDeserializing;) {
       // Nothing wakes it when a serde is to be tried again.
       const timer = world.clock.after(SERDE_CHECK_MS, () => {
         if (++waitCount % CHECKS_PER_WARNING === 0)

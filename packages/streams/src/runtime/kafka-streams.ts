@@ -389,7 +389,7 @@ export class KafkaStreams implements AsyncDisposable {
     const { clock, report } = this.#world;
     const deployment = this.#deploymentFor(this.#client, signal);
     let settings = this.#settings;
-    for (let choiceCount = 1; !signal.aborted; ) {
+    for (let choiceCount = 1; !signal.aborted;) {
       let protocol: GroupProtocol | undefined;
       try {
         // An application with only global stores has no group.

@@ -221,7 +221,7 @@ export class Member {
     const startMs = world.clock.monotonicMs();
     // What follows from recent work, such as committing the offset after a marker, must not wait long.
     const restMs = this.isSettled ? Math.min(settings.restIntervalMs, startMs - this.#workedMs) : 0;
-    for (let hasWork = false; !hasWork && !signal.aborted; ) {
+    for (let hasWork = false; !hasWork && !signal.aborted;) {
       const hasRecords = await this.#poll(REST_MS);
       const isDue = world.clock.monotonicMs() + REST_MS > startMs + restMs;
       hasWork = hasRecords || isDue || this.#mustReconcile;

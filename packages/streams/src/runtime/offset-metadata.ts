@@ -30,7 +30,7 @@ export function decodeOffsetMetadata(text: string): OffsetMetadata {
   const isKnown = bytes.startsWith(VERSION) || bytes.startsWith(VERSION_WITHOUT_MARKS);
   if (!isKnown || bytes.length < 1 + LONG_SIZE) return NONE;
   const marks = new Map<string, number>();
-  for (let at = 1 + LONG_SIZE + INT_SIZE; at < bytes.length; ) {
+  for (let at = 1 + LONG_SIZE + INT_SIZE; at < bytes.length;) {
     const start = at + INT_SIZE;
     const end = start + intAt(bytes, at);
     at = end + LONG_SIZE;

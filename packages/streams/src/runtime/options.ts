@@ -17,13 +17,7 @@ import type { Topology } from '../topology/topology.ts';
  * `stalled`: it cannot reach its brokers, commit or read its input, and keeps trying.
  */
 export type StreamsState =
-  | 'created'
-  | 'rebalancing'
-  | 'running'
-  | 'stalled'
-  | 'pending-shutdown'
-  | 'not-running'
-  | 'error';
+  'created' | 'rebalancing' | 'running' | 'stalled' | 'pending-shutdown' | 'not-running' | 'error';
 
 /** The topic and partition are those of the changelog. */
 export interface RestoreProgress extends TopicPartition {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { type TestContext, test } from 'node:test';
 import { serdes } from '@odradek/client/any-world';
 import type { World } from '@odradek/world';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { z } from 'zod';
 import {
   JoinWindows,
@@ -109,7 +109,7 @@ for (const [name, define] of Object.entries(operators)) {
   test(`every record is used, or else counted and logged: ${name}`, (t) =>
     playApplication(async (app) => {
       const log = logOf(t, app.world);
-      const [inputs = []] = fc.sample(records, 1);
+      const [inputs = []] = await fc.sample(records, { numRuns: 1 });
       await app.write('other', 'a=old@0 b=old@0 a=new@15 b=new@15');
       const usedOffsets = new Set<number>();
       let offset = -1;

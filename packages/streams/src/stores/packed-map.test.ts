@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { valueAt } from './packed-entry.ts';
 import { ABSENT, PackedMap } from './packed-map.ts';
 
-test('a packed map acts like a Map while it grows and is compacted', () => {
+test('a packed map acts like a Map while it grows and is compacted', async () => {
   const sizes = fc.option(fc.nat(400), { nil: undefined });
   const writes = fc.array(fc.tuple(fc.nat(100), sizes), { minLength: 500, maxLength: 1000 });
   let compactions = 0;
@@ -25,6 +25,6 @@ test('a packed map acts like a Map while it grows and is compacted', () => {
     }
     assert.deepEqual(new Set(map.keys()), new Set(model.keys()));
   });
-  fc.assert(property, { seed: 1, numRuns: 10 });
+  await fc.assert(property, { seed: 1, numRuns: 10 });
   assert.ok(compactions > 0);
 });

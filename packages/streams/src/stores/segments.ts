@@ -114,7 +114,7 @@ export class Segments {
 
   #forget(): void {
     const oldest = this.#oldestId;
-    for (let first = this.#segments[0]; first !== undefined && first.id < oldest; ) {
+    for (let first = this.#segments[0]; first !== undefined && first.id < oldest;) {
       this.#stores.drop(this.#nameOf(first.id));
       this.#segments.shift();
       first = this.#segments[0];

@@ -5,9 +5,9 @@ import { SortedKeys } from './sorted-keys.ts';
 
 const key = fc.integer({ min: 0, max: 3_000 }).map((number) => number.toString(3));
 
-test('keys come in their order, whatever was added and removed', () => {
+test('keys come in their order, whatever was added and removed', async () => {
   const changes = fc.array(key, { minLength: 200, maxLength: 3_000 });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.uniqueArray(key), changes, key, (first, changed, asked) => {
       const keys = new SortedKeys(first);
       const model = new Set(first);

@@ -186,7 +186,7 @@ function entriesOf(list: ByteString): readonly ByteString[] {
 function listed(list: ByteString): readonly ByteString[] {
   const bytes = bufferOf(list);
   const entries: ByteString[] = [];
-  for (let at = 1 + INT_SIZE; at < bytes.length; ) {
+  for (let at = 1 + INT_SIZE; at < bytes.length;) {
     const start = at + INT_SIZE;
     const end = start + bytes.readInt32BE(at);
     entries.push(list.slice(start, end));

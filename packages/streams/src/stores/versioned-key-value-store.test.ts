@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import { serdes } from '@odradek/client/any-world';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   StreamsBuilder,
   TopologyError,
@@ -51,8 +51,8 @@ function valueAt(records: readonly Step[], key: string, timestamp: number): stri
 }
 
 suite('a table with a history', () => {
-  test('has the same rows after a restore from its compacted changelog', () => {
-    fc.assert(
+  test('has the same rows after a restore from its compacted changelog', async () => {
+    await fc.assert(
       fc.property(steps, fc.constantFrom(5, 100), (records, historyMs) => {
         using driver = driverWithTable(historyMs);
         driver.createInputTopic('prices', texts).pipeAll(records);
@@ -71,8 +71,8 @@ suite('a table with a history', () => {
     );
   });
 
-  test('knows the value of each time, in whatever order records come', () => {
-    fc.assert(
+  test('knows the value of each time, in whatever order records come', async () => {
+    await fc.assert(
       fc.property(steps, (records) => {
         using driver = driverWithTable(100);
         driver.createInputTopic('prices', texts).pipeAll(records);
@@ -88,8 +88,8 @@ suite('a table with a history', () => {
     );
   });
 
-  test('is the same again when it is read from its changelog', () => {
-    fc.assert(
+  test('is the same again when it is read from its changelog', async () => {
+    await fc.assert(
       fc.property(steps, (records) => {
         using first = driverWithTable(15);
         first.createInputTopic('prices', texts).pipeAll(records);

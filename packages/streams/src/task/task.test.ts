@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { serdes } from '@odradek/client/any-world';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type ErrorOptions,
   type KStream,
@@ -32,7 +32,7 @@ function drive(
 suite('asynchronous operators', () => {
   test('limit the concurrency, call one key at a time, and keep the order', () =>
     fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.tuple(fc.constantFrom(...'abcdef'), fc.nat(5)), { size: 'medium' }),
         async (records) => {
           const running = new Set<string | null>();

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { serdes } from '@odradek/client/any-world';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { LocalDayWindows, TopologyTestDriver, timeWindowed } from '../index.ts';
 import { playApplication, texts, topologyOf } from '../testing/application.ts';
 
@@ -28,10 +28,12 @@ function dayOf(timeMs: number, timeZone: string): [startMs: number, endMs: numbe
   return [starts.findLast((ms) => ms <= timeMs) ?? 0, starts.find((ms) => ms > timeMs) ?? 0];
 }
 
-test('days are those of Temporal around every change of the clocks', () => {
+test('days are those of Temporal around every change of the clocks', async () => {
   const unusual =
     'Europe/Berlin America/Sao_Paulo America/Havana America/St_Johns Pacific/Apia Australia/Lord_Howe Antarctica/Vostok Africa/Monrovia';
-  const others = fc.sample(fc.constantFrom(...Intl.supportedValuesOf('timeZone')), 10);
+  const others = await fc.sample(fc.constantFrom(...Intl.supportedValuesOf('timeZone')), {
+    numRuns: 10,
+  });
   for (const timeZone of [...unusual.split(' '), ...others]) {
     const windows = new LocalDayWindows({ timeZone });
     let at: Zoned | null = zoned(100 * HOUR_MS, timeZone);

@@ -11,7 +11,9 @@ const FRAMES_EACH = 5;
 const MUTATIONS_EACH = 28;
 const CUTS_EACH = 40;
 
-const corpus = allMessages().map((message) => ({ message, frames: framesOf(message) }));
+const corpus = await Promise.all(
+  allMessages().map(async (message) => ({ message, frames: await framesOf(message) })),
+);
 
 suite('damaged messages', () => {
   test('are decoded or refused, and never cost more than their size', () => {
@@ -50,11 +52,11 @@ suite('damaged messages', () => {
   });
 });
 
-function framesOf({ definition, version }: AnyMessage): Buffer[] {
+async function framesOf({ definition, version }: AnyMessage): Promise<Buffer[]> {
   const options = { seed: SEED, numRuns: FRAMES_EACH };
-  return fc
-    .sample(arbitraryMessage(definition, version), options)
-    .map((message) => encode(definition, version, message));
+  return (await fc.sample(arbitraryMessage(definition, version), options)).map((message) =>
+    encode(definition, version, message),
+  );
 }
 
 /** Any error but a refusal is a fault. */

@@ -9,8 +9,8 @@ import { Reader } from './reader.ts';
 
 suite('every message in every version', () => {
   for (const { definition, version } of allMessages()) {
-    test(`${definition.name} v${version} comes back as it was written`, () => {
-      fc.assert(
+    test(`${definition.name} v${version} comes back as it was written`, async () => {
+      await fc.assert(
         fc.property(arbitraryMessage(definition, version), (message) => {
           const bytes = encode(definition, version, message);
           const reader = new Reader(bytes);

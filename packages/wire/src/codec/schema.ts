@@ -124,13 +124,7 @@ export type Decoded<D extends MessageDefinition> = DecodedFields<D['fields']>;
 export type Encodable<D extends MessageDefinition> = EncodableFields<D['fields']>;
 
 export type MessageType =
-  | 'request'
-  | 'response'
-  | 'header'
-  | 'metadata'
-  | 'coordinator-key'
-  | 'coordinator-value'
-  | 'data';
+  'request' | 'response' | 'header' | 'metadata' | 'coordinator-key' | 'coordinator-value' | 'data';
 
 export type Listener = 'broker' | 'controller';
 

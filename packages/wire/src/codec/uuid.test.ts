@@ -10,9 +10,9 @@ test('the known ones', () => {
   assert.equal(uuidFromBytes(bytes, 0), METADATA_TOPIC_UUID);
 });
 
-test('bytes become text and text bytes, at any place of a buffer', () => {
+test('bytes become text and text bytes, at any place of a buffer', async () => {
   const sixteen = fc.uint8Array({ minLength: 16, maxLength: 16 });
-  fc.assert(
+  await fc.assert(
     fc.property(sixteen, fc.nat(8), (array, at) => {
       const bytes = Buffer.alloc(32, 0xff);
       bytes.set(array, at);

@@ -39,8 +39,8 @@ const safe = fc.oneof(
 );
 
 suite('varints', () => {
-  test('unsigned numbers are written, sized and read like the definition says', () => {
-    fc.assert(
+  test('unsigned numbers are written, sized and read like the definition says', async () => {
+    await fc.assert(
       fc.property(int32, (value) => {
         const unsigned = value >>> 0;
         const expected = reference(BigInt(unsigned));
@@ -55,8 +55,8 @@ suite('varints', () => {
     );
   });
 
-  test('signed 32-bit numbers', () => {
-    fc.assert(
+  test('signed 32-bit numbers', async () => {
+    await fc.assert(
       fc.property(int32, (value) => {
         const expected = reference(zigZag(BigInt(value), 32n));
         const buffer = Buffer.alloc(10);
@@ -68,8 +68,8 @@ suite('varints', () => {
     );
   });
 
-  test('signed numbers up to 2^53', () => {
-    fc.assert(
+  test('signed numbers up to 2^53', async () => {
+    await fc.assert(
       fc.property(safe, (value) => {
         const expected = reference(zigZag(BigInt(value), 64n));
         const buffer = Buffer.alloc(12);
@@ -83,8 +83,8 @@ suite('varints', () => {
     );
   });
 
-  test('numbers beyond 2^53 are read as nearly as a number can say', () => {
-    fc.assert(
+  test('numbers beyond 2^53 are read as nearly as a number can say', async () => {
+    await fc.assert(
       fc.property(fc.bigInt({ min: -(2n ** 63n), max: 2n ** 63n - 1n }), (value) => {
         const bytes = reference(zigZag(value, 64n));
         const read = readVarlong(bytes, { at: 0 }, bytes.length);

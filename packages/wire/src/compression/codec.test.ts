@@ -22,8 +22,8 @@ function isFault(fault: CompressionError['fault']): (error: unknown) => boolean 
 
 suite('compression', () => {
   for (const codec of codecs) {
-    test(`codec ${codec} gives back what it was given`, () => {
-      fc.assert(
+    test(`codec ${codec} gives back what it was given`, async () => {
+      await fc.assert(
         fc.property(compressible, (bytes) => {
           assert.deepEqual(decompress(codec, compress(codec, bytes)), bytes);
         }),

@@ -81,7 +81,7 @@ const paths: Readonly<Record<string, Path>> = {
 };
 
 for (const [name, path] of Object.entries(paths)) {
-  test(`${name}: the fast path reads small batches, and accepts only what the library does`, () => {
+  test(`${name}: the fast path reads small batches, and accepts only what the library does`, async () => {
     const property = fc.property(contents, damages, (content, { changes, cut, added }) => {
       const intact = path.compress(content);
       const bytes = Buffer.concat([intact.subarray(0, Math.max(0, intact.length - cut)), added]);
@@ -91,7 +91,7 @@ for (const [name, path] of Object.entries(paths)) {
       // A failure must leave nothing behind for the next batch.
       assert.deepEqual(path.fast(intact), content);
     });
-    fc.assert(property, { numRuns: 1500 });
+    await fc.assert(property, { numRuns: 1500 });
   });
 }
 

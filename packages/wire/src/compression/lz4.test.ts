@@ -169,8 +169,8 @@ suite('lz4 blocks at higher levels', () => {
     maxLength: 400,
   });
 
-  test('the library reads what we compress', () => {
-    fc.assert(
+  test('the library reads what we compress', async () => {
+    await fc.assert(
       fc.property(pieces, fc.integer({ min: 1, max: 17 }), (parts, level) => {
         const content = Buffer.from(parts.join(''));
         assert.deepEqual(decompressLz4(compressLz4(content, level), MAX), content);

@@ -35,7 +35,7 @@ export function appendAnySnappy(elements: Buffer, size: number): boolean {
   const start = output.size;
   const limit = start + size;
   output.reserve(size);
-  for (let at = 0; at < elements.length; ) {
+  for (let at = 0; at < elements.length;) {
     const tag = elements.readUInt8(at++);
     const type = tag & 3;
     const length = (tag >> 2) + 1;

@@ -30,7 +30,7 @@ export function compressSnappyBlock(content: Uint8Array): Buffer {
   block[written++] = rest;
   newest.fill(0);
   let literalsFrom = 0;
-  for (let at = 1; at + MATCH_MIN <= size; ) {
+  for (let at = 1; at + MATCH_MIN <= size;) {
     const word = view.getInt32(at, true);
     const hash = Math.imul(word, HASH_MULTIPLIER) >>> (32 - HASH_BITS);
     const from = newest[hash] as number;

@@ -114,11 +114,11 @@ suite('batch headers', () => {
 });
 
 suite('sequences', () => {
-  test('go round at 2^31 - 1, in both directions', () => {
+  test('go round at 2^31 - 1, in both directions', async () => {
     assert.equal(addToSequence(SEQUENCE_MAX, 1), 0);
     assert.equal(addToSequence(SEQUENCE_MAX - 2, 7), 4);
     assert.equal(subtractFromSequence(4, 7), SEQUENCE_MAX - 2);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.nat(SEQUENCE_MAX), fc.nat(SEQUENCE_MAX), (sequence, count) => {
         const sum = addToSequence(sequence, count);
         assert.ok(sum >= 0 && sum <= SEQUENCE_MAX);
@@ -129,8 +129,8 @@ suite('sequences', () => {
 });
 
 suite('64-bit numbers', () => {
-  test('are written as Node writes bigints, and read back exactly', () => {
-    fc.assert(
+  test('are written as Node writes bigints, and read back exactly', async () => {
+    await fc.assert(
       fc.property(fc.maxSafeInteger(), (value) => {
         const buffer = Buffer.alloc(9);
         writeInt64(buffer, 1, value);

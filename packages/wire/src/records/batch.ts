@@ -230,7 +230,7 @@ export function* batchPositions(
   end: number = buffer.length,
 ): Generator<number, void, undefined> {
   let at = start;
-  for (let size = wholeBatchSize(buffer, at, end); size > 0; ) {
+  for (let size = wholeBatchSize(buffer, at, end); size > 0;) {
     yield at;
     at += size;
     size = wholeBatchSize(buffer, at, end);

@@ -77,8 +77,8 @@ suite('building batches', () => {
     ),
   });
 
-  test('what is built is read back and passes the check, in every codec', () => {
-    fc.assert(
+  test('what is built is read back and passes the check, in every codec', async () => {
+    await fc.assert(
       fc.property(
         fc.array(record, { minLength: 1, maxLength: 200 }),
         fc.constantFrom<CompressionId>(...Object.values(Compression)),

@@ -48,7 +48,7 @@ export function readLegacyRecords(
   }
   const set = decompressSet(buffer, message, bytesMax);
   const inner: LegacyMessage[] = [];
-  for (let innerAt = 0; ; ) {
+  for (let innerAt = 0; ;) {
     const size = wholeBatchSize(set, innerAt, set.length);
     if (size === TORN_BATCH) break;
     const next = readMessage(set, innerAt, set.length);

@@ -48,8 +48,8 @@ function faultOf(each: NewRecord, stamp: number, rules: RecordsBounds): RecordsF
 }
 
 suite('the rules for records', () => {
-  test('hold for each record, whichever way the batch was judged', () => {
-    fc.assert(
+  test('hold for each record, whichever way the batch was judged', async () => {
+    await fc.assert(
       fc.property(
         fc.array(record, { minLength: 1, maxLength: 30 }),
         bounds,

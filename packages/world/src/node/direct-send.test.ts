@@ -3,7 +3,7 @@ import test from 'node:test';
 import * as fc from 'fast-check';
 import { sendDirectly } from './direct-send.ts';
 
-test('what the socket takes and what is left are all bytes, in order', () => {
+test('what the socket takes and what is left are all bytes, in order', async () => {
   const chunkLists = fc.array(fc.uint8Array({ maxLength: 20 }), { maxLength: 5 });
   const property = fc.property(chunkLists, fc.integer({ min: -1, max: 100 }), (chunks, room) => {
     const taken: Uint8Array[] = [];
@@ -17,5 +17,5 @@ test('what the socket takes and what is left are all bytes, in order', () => {
     sendDirectly({ send: () => 0 }, 4, [Buffer.alloc(60, 1), Buffer.alloc(60, 2)]);
     assert.deepEqual(Buffer.concat([...taken, ...left]), Buffer.concat(chunks));
   });
-  fc.assert(property);
+  await fc.assert(property);
 });

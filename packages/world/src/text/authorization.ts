@@ -2,8 +2,7 @@
 import { Buffer } from 'node:buffer';
 
 export type HttpLogin =
-  | { readonly username: string; readonly password: string }
-  | { readonly token: string };
+  { readonly username: string; readonly password: string } | { readonly token: string };
 
 export function authorizationOf(login: HttpLogin): string {
   if ('token' in login) return `Bearer ${login.token}`;

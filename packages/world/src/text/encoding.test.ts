@@ -48,8 +48,8 @@ suite('files that people write', () => {
     }
   });
 
-  test('of any bytes are text or refused', () => {
-    fc.assert(
+  test('of any bytes are text or refused', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array(), (bytes) => {
         try {
           assert.equal(typeof decodeText(bytes), 'string');

@@ -25,7 +25,7 @@ export interface Encoding {
 const utf8: Encoding = { name: 'utf8', markBytes: 0 };
 /** So much shows whether every second byte is zero. */
 const SAMPLE_BYTES = 1024;
-const WINDOWS_FROM_0X80 = '€\x81‚ƒ„…†‡ˆ‰Š‹Œ\x8dŽ\x8f\x90‘’“”•–—˜™š›œ\x9džŸ';
+let windowsDecoder: TextDecoder | undefined;
 
 /** Throws `TextError` when the bytes are no text. */
 export function decodeText(bytes: Uint8Array): string {
@@ -40,11 +40,9 @@ export function decodeText(bytes: Uint8Array): string {
   return isUtf8(content) ? content.toString() : windows1252(content);
 }
 
-/** The `TextDecoder` of Node 24.12 gives control characters for € and typographic quotes. */
 export function windows1252(bytes: Buffer): string {
-  return bytes
-    .toString('latin1')
-    .replaceAll(/[\x80-\x9f]/g, (unit) => WINDOWS_FROM_0X80.charAt(unit.charCodeAt(0) - 0x80));
+  windowsDecoder ??= new TextDecoder('windows-1252');
+  return windowsDecoder.decode(bytes);
 }
 
 /** By the mark, or by the zeros that Latin letters have in UTF-16. Throws `TextError` for UTF-32. */

@@ -42,28 +42,28 @@ suite('.properties files', () => {
     assert.deepEqual(parsed('a=1\nb=2\na=3'), { a: '3', b: '2' });
   });
 
-  test('what was escaped is read back', () => {
+  test('what was escaped is read back', async () => {
     const escaped = (text: string): string =>
       [...text].map((c) => `\\u${c.charCodeAt(0).toString(16).padStart(4, '0')}`).join('');
     const plain = fc.string({ unit: 'binary-ascii', minLength: 1 });
-    fc.assert(
+    await fc.assert(
       fc.property(plain, plain, (key, value) => {
         assert.equal(parseProperties(`${escaped(key)}=${escaped(value)}`).get(key), value);
       }),
     );
   });
 
-  test('what is written is read back', () => {
+  test('what is written is read back', async () => {
     const text = fc.string({ unit: fc.constantFrom(...'ab=: \t\n\r\\#!u0ü€') });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(text, text)), (pairs) => {
         assert.deepEqual(parseProperties(formatProperties(new Map(pairs))), new Map(pairs));
       }),
     );
   });
 
-  test('any text is read or refused', () => {
-    fc.assert(
+  test('any text is read or refused', async () => {
+    await fc.assert(
       fc.property(fc.string({ unit: fc.constantFrom(...'ab=: \t\n\r\\#!u0') }), (text) => {
         try {
           parseProperties(text);

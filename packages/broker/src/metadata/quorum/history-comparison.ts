@@ -117,7 +117,7 @@ export class HistoryComparison {
   /** The logs differ from `offset` on. Raft truncates there, unless the leader has the same epochs. */
   async #compareEpochs(leader: LeaderAt, offset: number): Promise<Comparison> {
     const log = this.#log;
-    for (let from = offset; from < log.writtenEndOffset; ) {
+    for (let from = offset; from < log.writtenEndOffset;) {
       const epoch = log.epochOf(from);
       if (epoch === leader.epoch) return 'reused';
       if (epoch < 0 || epoch > leader.epoch) break;

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { pbkdf2Sync } from 'node:crypto';
 import test, { suite } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Mechanism, Step } from './mechanism.ts';
 import { oauthBearer } from './oauthbearer.ts';
 import { plain } from './plain.ts';
@@ -126,7 +126,7 @@ suite('SCRAM', () => {
 
   test('responds to arbitrary bytes in a short time', async () => {
     await fc.assert(
-      fc.asyncProperty(fc.uint8Array({ maxLength: 200 }), async (bytes) => {
+      fc.property(fc.uint8Array({ maxLength: 200 }), async (bytes) => {
         const step = await mechanism.begin().respond(Buffer.from(bytes));
         assert.equal(step.type, 'failed');
       }),

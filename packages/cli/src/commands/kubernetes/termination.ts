@@ -24,7 +24,7 @@ const CUT_OFF_MS_MAX = 20_000;
 /** Resolves when the node is to stop, with the nodes to unregister after that. */
 export async function untilMayStop(site: Site, admin: Admin, context: Context): Promise<Left> {
   const { state, report } = site;
-  for (let intent = await firstIntent(site); ; ) {
+  for (let intent = await firstIntent(site); ;) {
     if (intent.type === 'now') {
       state.phase = 'stopping';
       const level = intent.isExpected ? 'info' : 'warn';

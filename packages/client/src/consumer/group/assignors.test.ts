@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { TopicPartition } from '../../cluster/topic-partition.ts';
 import { assignorNamed, type Division, type Member } from './assignors.ts';
 import {
@@ -148,8 +148,8 @@ suite('cooperative-sticky', () => {
   });
   const counts = fc.record({ t: fc.nat(6), u: fc.nat(6), v: fc.nat(6) });
 
-  test('becomes balanced after some rounds, with every partition assigned', () => {
-    fc.assert(
+  test('becomes balanced after some rounds, with every partition assigned', async () => {
+    await fc.assert(
       fc.property(fc.array(wish, { minLength: 1, maxLength: 6 }), counts, (wishes, partitions) => {
         let members: Wish[] = wishes.map((each, place) => ({ ...each, id: `m${place}` }));
         let division: Division = new Map();
@@ -242,8 +242,8 @@ suite('the consumer protocol', () => {
     assert.deepEqual([topics, owned, generationId], [['t'], [], -1]);
   });
 
-  test('throws a ProtocolError for corrupt data', () => {
-    fc.assert(
+  test('throws a ProtocolError for corrupt data', async () => {
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 40 }), (bytes) => {
         try {
           decodeSubscription(Buffer.from(bytes));

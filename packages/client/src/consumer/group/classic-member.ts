@@ -96,7 +96,7 @@ export class ClassicMember implements Participant {
 
   async #rejoin(): Promise<void> {
     const { world, settings } = this.#parts.cluster;
-    for (let attempt = 0; this.needsUpdate && !this.#hasLeft; ) {
+    for (let attempt = 0; this.needsUpdate && !this.#hasLeft;) {
       if (this.#failure !== undefined) throw this.#failure;
       try {
         await this.#dropLost();

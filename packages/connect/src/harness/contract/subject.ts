@@ -46,14 +46,7 @@ export interface Subject<CheckId extends string = never> {
 }
 
 type SharedCheckId =
-  | 'restart'
-  | 'outage'
-  | 'values'
-  | 'misspelt'
-  | 'unsafe'
-  | 'validation'
-  | 'status'
-  | 'trial';
+  'restart' | 'outage' | 'values' | 'misspelt' | 'unsafe' | 'validation' | 'status' | 'trial';
 export type SourceCheckId = SharedCheckId | 'crash' | 'shorter' | 'longer';
 export type SinkCheckId = SharedCheckId | 'replaced' | 'recreated';
 

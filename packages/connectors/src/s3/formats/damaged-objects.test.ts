@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { readFileSync } from 'node:fs';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { order } from '../../testing/examples.ts';
 import { formats } from './all.ts';
 
@@ -52,7 +52,7 @@ for (const [name, compression] of [
     for (let count = 0; count < 3; count++) writer.add(order.value);
     const whole = await writer.finish();
     await fc.assert(
-      fc.asyncProperty(fc.noBias(fc.nat(whole.length - 1)), fc.nat(7), async (at, bit) => {
+      fc.property(fc.noBias(fc.nat(whole.length - 1)), fc.nat(7), async (at, bit) => {
         const damaged = Buffer.from(whole.with(at, whole[at]! ^ (1 << bit)));
         assert.equal(
           await read(name, damaged).then(

@@ -102,8 +102,8 @@ const mixed: fc.Arbitrary<Group> = fc
   .map(([counts, members]) => ({ topics: counts, members: { ...members } }));
 
 suite('the assignor uniform', () => {
-  test('gives everything, to members who want the same, give or take one', () => {
-    fc.assert(
+  test('gives everything, to members who want the same, give or take one', async () => {
+    await fc.assert(
       fc.property(alike, alike, (first, second) => {
         const before = assign(uniform, first);
         checkComplete(before, first);
@@ -119,8 +119,8 @@ suite('the assignor uniform', () => {
     );
   });
 
-  test('moves nothing when nothing changes', () => {
-    fc.assert(
+  test('moves nothing when nothing changes', async () => {
+    await fc.assert(
       fc.property(fc.oneof(alike, mixed), (group) => {
         const before = assign(uniform, group);
         assert.deepEqual(shown(assign(uniform, group, before)), shown(before));
@@ -129,8 +129,8 @@ suite('the assignor uniform', () => {
     );
   });
 
-  test('takes from the others no more than a new member is to have', () => {
-    fc.assert(
+  test('takes from the others no more than a new member is to have', async () => {
+    await fc.assert(
       fc.property(alike, (group) => {
         const before = assign(uniform, group);
         const wanted = Object.values(group.members)[0] ?? [];
@@ -148,8 +148,8 @@ suite('the assignor uniform', () => {
     );
   });
 
-  test('gives everything to members who want different things', () => {
-    fc.assert(
+  test('gives everything to members who want different things', async () => {
+    await fc.assert(
       fc.property(mixed, mixed, (first, second) => {
         const before = assign(uniform, first);
         checkComplete(before, first);
@@ -194,8 +194,8 @@ suite('the assignor range', () => {
     assert.deepEqual(shown(targets), { o: ['a0'], n: ['a1'], m: ['a2'] });
   });
 
-  test('gives everything, whoever wants what', () => {
-    fc.assert(
+  test('gives everything, whoever wants what', async () => {
+    await fc.assert(
       fc.property(fc.oneof(alike, mixed), (group) => checkComplete(assign(range, group), group)),
       { numRuns: 300 },
     );
@@ -231,8 +231,8 @@ suite('the assignor simple', () => {
     checkShared(assign(simple, group), group);
   });
 
-  test('shares everything, evenly, whatever was shared before', () => {
-    fc.assert(
+  test('shares everything, evenly, whatever was shared before', async () => {
+    await fc.assert(
       fc.property(alike, alike, (first, second) => {
         const before = assign(simple, first);
         checkShared(before, first);
@@ -245,8 +245,8 @@ suite('the assignor simple', () => {
     );
   });
 
-  test('shares everything among members who want different things', () => {
-    fc.assert(
+  test('shares everything among members who want different things', async () => {
+    await fc.assert(
       fc.property(mixed, mixed, (first, second) => {
         const before = assign(simple, first);
         checkShared(before, first);

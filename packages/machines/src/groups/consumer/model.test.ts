@@ -181,8 +181,8 @@ function checkSame(a: GroupPartition, b: GroupPartition): void {
 }
 
 suite('consumer groups, whatever happens', () => {
-  test('no partition is read by two at a time, and all are read in the end', () => {
-    fc.assert(
+  test('no partition is read by two at a time, and all are read in the end', async () => {
+    await fc.assert(
       fc.property(
         fc.array(step, { minLength: 10, maxLength: 80, size: 'max' }),
         fc.array(wishes, { minLength: NAMES.length, maxLength: NAMES.length }),

@@ -53,8 +53,8 @@ const steps: fc.Arbitrary<Step[]> = fc.array(
   { maxLength: 40 },
 );
 
-test('no task is active twice, and all are somewhere in the end', () => {
-  fc.assert(
+test('no task is active twice, and all are somewhere in the end', async () => {
+  await fc.assert(
     fc.property(steps, (script) => {
       const trial = new Trial();
       trial.topics.put('in', 3);

@@ -169,8 +169,8 @@ const inputs = fc.record({
 });
 
 suite('whatever the group is like', () => {
-  test('each task is active once, copies are in other processes, and loads are even', () => {
-    fc.assert(
+  test('each task is active once, copies are in other processes, and loads are even', async () => {
+    await fc.assert(
       fc.property(inputs, ({ processes, parts, standbyReplicas }) => {
         const subtopologies = parts.map((part, index) => ({ ...part, subtopologyId: `${index}` }));
         const members = processes.flatMap((count, process) =>

@@ -195,7 +195,7 @@ class StickyAssignment {
    */
   #spread(task: number, copies: number, processes: LeastLoaded<ProcessLoad>): void {
     const passedOver: ProcessLoad[] = [];
-    for (let given = 0; given < copies; ) {
+    for (let given = 0; given < copies;) {
       const process = processes.take();
       if (process === undefined) break;
       passedOver.push(process);

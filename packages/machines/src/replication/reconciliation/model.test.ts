@@ -55,9 +55,9 @@ const kind = fc.constantFrom(
   'without epochs' as const,
 );
 
-test("a follower ends with its leader's records, and loses none that may be acknowledged", () => {
+test("a follower ends with its leader's records, and loses none that may be acknowledged", async () => {
   const notes = new Set<Note>();
-  fc.assert(
+  await fc.assert(
     fc.property(kind, history, (topic, actions) => {
       const model = new FollowerModel(topic, notes);
       for (const [name, n] of actions) ACTIONS[name][1](model, n);

@@ -8,7 +8,7 @@ import {
   readRecords,
 } from '@odradek/wire/records';
 import { endOffsetOf } from '@odradek/wire/stored-batches';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Archive } from '../archive.ts';
 import type { Chunk } from '../manifest.ts';
 import { restoredLog } from './restored-log.ts';
@@ -26,7 +26,7 @@ const recordsOf = (batches: readonly Buffer[]) =>
 
 test('a restored log has the chosen records, no gap and no empty batch, and continues from each batch', () =>
   fc.assert(
-    fc.asyncProperty(shapes, fc.nat(3), fc.nat(12), async (shape, startOffset, untilMs) => {
+    fc.property(shapes, fc.nat(3), fc.nat(12), async (shape, startOffset, untilMs) => {
       let next = 0;
       const stored = shape.map((batches) =>
         batches.map(({ before, records, after }) => {

@@ -197,7 +197,7 @@ export class PartitionCopier {
       bytesMax,
     };
     const beganMs = world.clock.monotonicMs();
-    for (let isTold = false; ; ) {
+    for (let isTold = false; ;) {
       const read = await admin.backup.readBatches(position, { ...ask, lane });
       if (read.type !== 'batches' || read.records.length > 0) return read;
       const isOpen = read.lastStableOffset <= offset && offset < read.highWatermark;

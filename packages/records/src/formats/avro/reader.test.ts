@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ParsedSchema } from '@odradek/schemas';
 import avsc from 'avsc';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type SqlType, typeText } from '../../model/types.ts';
 import type { Sample } from '../shape.ts';
 import {
@@ -55,7 +55,7 @@ const orders = fc.record({
 });
 
 test('what avsc writes has the same values as its JSON', async () => {
-  const values = fc.sample(orders, 500);
+  const values = await fc.sample(orders, { numRuns: 500 });
   const [writer, samples] = await written(order, values);
   const shape = shapeOf(writer);
   assert.equal(
@@ -69,8 +69,11 @@ test('what avsc writes has the same values as its JSON', async () => {
 });
 
 test('a damaged record is good only if the registry takes it too', async () => {
-  const [writer, good] = await written(order, fc.sample(orders, 100));
-  const payloads = fc.sample(damaged(fc.constantFrom(...good.map(({ payload }) => payload))), 2000);
+  const [writer, good] = await written(order, await fc.sample(orders, { numRuns: 100 }));
+  const payloads = await fc.sample(
+    damaged(fc.constantFrom(...good.map(({ payload }) => payload))),
+    { numRuns: 2000 },
+  );
   const samples = payloads.map((payload) => ({ writer, payload }));
   await assertSurvives(shapeOf(writer), samples);
   const whole = decode(shapeOf(writer), samples).misfits;
@@ -87,7 +90,10 @@ test('all longs arrive exactly', async () => {
   const edges = [27n, 28n, 31n, 32n, 52n, 53n, 62n].flatMap((bits) =>
     [-1n, 0n, 1n].flatMap((step) => [2n ** bits + step, step - 2n ** bits]),
   );
-  const values = [...edges, ...fc.sample(fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n), 200)];
+  const values = [
+    ...edges,
+    ...(await fc.sample(fc.bigInt(-(2n ** 63n), 2n ** 63n - 1n), { numRuns: 200 })),
+  ];
   const samples = values.map((value) => ({ writer, payload: writer.codec().encode(value) }));
   assert.deepEqual(await read(shapeOf(writer), samples), values.map(String));
 });

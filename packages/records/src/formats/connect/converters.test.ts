@@ -6,7 +6,7 @@ import { builtInPlugins } from '@odradek/connect/built-in';
 import { connectors } from '@odradek/connectors';
 import { startRegistry } from '@odradek/schema-registry/server';
 import { loadFormat, type SchemaType } from '@odradek/schemas';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type SqlType, typeText } from '../../model/types.ts';
 import { PLACEHOLDER_PARAMETER } from '../change-events.ts';
 import { keyShape, type Sample, valueShape } from '../shape.ts';
@@ -217,7 +217,10 @@ test('damaged envelopes are bad records, and leave no trace', async () => {
     Buffer.concat([good.payload.subarray(0, cut), tail]),
   );
   const samples = plain(
-    ...fc.sample(fc.oneof(tails, damaged(fc.constant(good.payload))), { numRuns: 1000, seed: 1 }),
+    ...(await fc.sample(fc.oneof(tails, damaged(fc.constant(good.payload))), {
+      numRuns: 1000,
+      seed: 1,
+    })),
   );
   await assertSurvives(valueShape({ versions: [], samples: [good] }), samples);
   await assertSurvives({ type: { kind: 'json' } }, samples);

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Builder, builderOf } from '../../columns/builder.ts';
 import { decode, plain, struct } from '../testing/decoding.ts';
 import { skipPlainValue } from './plain-values.ts';
@@ -25,10 +25,13 @@ function parsed(text: string): unknown {
   }
 }
 
-test('what is skipped is a value for JSON.parse, and lies before the end', () => {
+test('what is skipped is a value for JSON.parse, and lies before the end', async () => {
   const cases = fc.tuple(fc.nat(5), nearValues, fc.constantFrom('', ',', '}', '],"'), nearValues);
   let skippedCount = 0;
-  for (const [start, text, next, beyond] of fc.sample(cases, { numRuns: 50_000, seed: SEED })) {
+  for (const [start, text, next, beyond] of await fc.sample(cases, {
+    numRuns: 50_000,
+    seed: SEED,
+  })) {
     const end = start + Buffer.byteLength(text + next);
     const bytes = Buffer.from('"'.repeat(start) + text + next + beyond);
     const valueEnd = skipPlainValue(wordsOf(bytes), start, end);
@@ -40,22 +43,20 @@ test('what is skipped is a value for JSON.parse, and lies before the end', () =>
   assert.ok(skippedCount > 2000);
 });
 
-test('many fields that are skipped leave a record good exactly if JSON.parse takes it', () => {
+test('many fields that are skipped leave a record good exactly if JSON.parse takes it', async () => {
   const many = Array.from('ijklmnop', (name) => `"${name}":0`).join();
-  const texts = fc
-    .sample(nearValues, { numRuns: 5000, seed: SEED })
-    .flatMap((value) => [
-      `{${many},"a":${value},"a name that is long":1}`,
-      `{${many},"a":1,"a name that is long":${value}}`,
-      `{${many},"a":1,"a name that is long":${value}`,
-    ]);
+  const texts = (await fc.sample(nearValues, { numRuns: 5000, seed: SEED })).flatMap((value) => [
+    `{${many},"a":${value},"a name that is long":1}`,
+    `{${many},"a":1,"a name that is long":${value}}`,
+    `{${many},"a":1,"a name that is long":${value}`,
+  ]);
   const { misfits } = decode({ type: struct({}) }, plain(...texts));
   for (const [index, text] of texts.entries())
     assert.equal(misfits[index] === undefined, parsed(text) !== undefined, text);
 });
 
-test('the short ways give the values and misfits of the general reader', () => {
-  const values = fc.sample(nearValues, { numRuns: 5000, seed: SEED });
+test('the short ways give the values and misfits of the general reader', async () => {
+  const values = await fc.sample(nearValues, { numRuns: 5000, seed: SEED });
   for (const kind of ['varchar', 'double', 'bigint', 'integer'] as const) {
     const outcomesOf = (readerOf: (target: Builder) => ReadJson) => {
       const target = builderOf({ kind });
@@ -74,7 +75,7 @@ test('the short ways give the values and misfits of the general reader', () => {
   }
 });
 
-test('text that is copied by words gives the same column as text that is copied by bytes', () => {
+test('text that is copied by words gives the same column as text that is copied by bytes', async () => {
   const [byWords, byBytes] = [builderOf({ kind: 'varchar' }), builderOf({ kind: 'varchar' })];
   const byte = fc.oneof({ arbitrary: fc.nat(0x7f), weight: 100 }, fc.nat(0xff));
   const cases = fc.tuple(fc.array(byte, { maxLength: 300 }), fc.nat(3), fc.nat(14));
@@ -87,7 +88,7 @@ test('text that is copied by words gives the same column as text that is copied 
       return String(error);
     }
   };
-  const samples = fc.sample(fc.oneof(cases, sized), { numRuns: 3000, seed: SEED });
+  const samples = await fc.sample(fc.oneof(cases, sized), { numRuns: 3000, seed: SEED });
   for (const [text, start, afterCount] of samples) {
     const bytes = Buffer.alloc(start + text.length + afterCount, 0xee);
     const end = start + text.length;

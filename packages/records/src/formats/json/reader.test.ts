@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { isUtf8 } from 'node:buffer';
 import { test } from 'node:test';
 import { query, select } from '@odradek/sql/testing/in-duckdb';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type SqlType, typeText } from '../../model/types.ts';
 import { valueShape } from '../shape.ts';
 import {
@@ -54,7 +54,7 @@ const orderTexts = fc
   });
 
 test("records have the values that DuckDB's own parser gives them", async () => {
-  const texts = fc.sample(orderTexts, 1000);
+  const texts = await fc.sample(orderTexts, { numRuns: 1000 });
   const expected = await query('SELECT unnest(from_json($1::JSON, $2))', [
     `[${texts.join()}]`,
     JSON.stringify([typeText(order)]),
@@ -63,12 +63,14 @@ test("records have the values that DuckDB's own parser gives them", async () => 
   assertProjections({ type: order }, plain(...texts));
 });
 
-test('a record is good exactly if JSON.parse takes it, whichever fields are used', () => {
+test('a record is good exactly if JSON.parse takes it, whichever fields are used', async () => {
   const texts = fc.oneof(
     orderTexts,
     fc.dictionary(fc.string(), fc.jsonValue()).map((each) => JSON.stringify(each)),
   );
-  const payloads = fc.sample(damaged(texts.map((each) => Buffer.from(each))), 4000);
+  const payloads = await fc.sample(damaged(texts.map((each) => Buffer.from(each))), {
+    numRuns: 4000,
+  });
   const { misfits } = decode({ type: struct({}) }, plain(...payloads));
   for (const [index, payload] of payloads.entries()) {
     let value: unknown;
@@ -81,16 +83,18 @@ test('a record is good exactly if JSON.parse takes it, whichever fields are used
 });
 
 test('damaged records give a value or a misfit', async () => {
-  const payloads = fc.sample(damaged(orderTexts.map((each) => Buffer.from(each))), 2000);
+  const payloads = await fc.sample(damaged(orderTexts.map((each) => Buffer.from(each))), {
+    numRuns: 2000,
+  });
   await assertSurvives({ type: order }, plain(...payloads));
   const { builder, misfits } = decode({ type: { kind: 'json' } }, plain(...payloads));
   assert.ok(payloads.every((payload, index) => isUtf8(payload) || misfits[index]));
   assert.ok((await select(builder, 'json_valid(v)')).every((isValid) => isValid !== false));
 });
 
-test('any JSON fits the type that is inferred from it', () => {
+test('any JSON fits the type that is inferred from it', async () => {
   const values = fc.dictionary(fc.constantFrom('a', 'A', 'b', '', '1', 'a_1'), fc.jsonValue());
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(values, { minLength: 1 }), (records) => {
       const samples = plain(...records.map((each) => JSON.stringify(each)));
       const shape = valueShape({ versions: [], samples });

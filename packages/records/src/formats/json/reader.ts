@@ -234,7 +234,7 @@ function structReader(
     let filled = 0;
     let at = start;
     const words = wordsOf(bytes);
-    for (let key = keys.start; ; ) {
+    for (let key = keys.start; ;) {
       let next = key.next;
       if (!isAt(next, words, at, end))
         next = bytes[at] === CLOSE_OBJECT ? undefined : keys.after(key, bytes, at, end);

@@ -188,7 +188,7 @@ export function nextMember(bytes: Buffer, start: number, end: number, close: num
 export function unescaped(bytes: Buffer, start: number, end: number): Buffer {
   const result = Buffer.allocUnsafe(end - start);
   let size = 0;
-  for (let at = start; at < end; ) {
+  for (let at = start; at < end;) {
     const byte = bytes[at] ?? 0;
     const escaped = byte === BACKSLASH ? escapes.get(bytes[at + 1] ?? 0) : byte;
     if (escaped !== undefined) {

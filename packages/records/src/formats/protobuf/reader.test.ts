@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { ParsedSchema } from '@odradek/schemas';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import protobuf from 'protobufjs';
 import { typeText } from '../../model/types.ts';
 import { withOtherNames } from '../hints.ts';
@@ -81,7 +81,10 @@ const messages = fc
 const writer = await schemaOf('PROTOBUF', source);
 
 test('what protobufjs writes has the values that Protobuf-ES reads', async () => {
-  const samples = fc.sample(messages, 300).map((payload) => ({ writer, payload }));
+  const samples = (await fc.sample(messages, { numRuns: 300 })).map((payload) => ({
+    writer,
+    payload,
+  }));
   const shape = shapeOf(writer);
   const json = await read({ type: { kind: 'json' } }, samples);
   assert.deepEqual(
@@ -101,7 +104,10 @@ test('what protobufjs writes has the values that Protobuf-ES reads', async () =>
 });
 
 test('a damaged record is good only if the registry takes it too', async () => {
-  const payloads = fc.sample(damaged(fc.constantFrom(...fc.sample(messages, 50))), 1500);
+  const payloads = await fc.sample(
+    damaged(fc.constantFrom(...(await fc.sample(messages, { numRuns: 50 })))),
+    { numRuns: 1500 },
+  );
   const samples = payloads.map((payload) => ({ writer, payload }));
   await assertSurvives(shapeOf(writer), samples);
   const { misfits } = decode(shapeOf(writer), samples);

@@ -174,7 +174,7 @@ function readMerged(cursor: Cursor, column: Column, tag: number, start: number):
   // The work grows with the square of the occurrences.
   cursor.countValues(at - start);
   const parts: Buffer[] = [];
-  for (cursor.at = start; cursor.at < at; ) {
+  for (cursor.at = start; cursor.at < at;) {
     const found = readTag(cursor);
     if (found !== tag) skipField(cursor, found);
     else if ((tag & 7) === SIZED)

@@ -2,7 +2,7 @@
 import assert from 'node:assert/strict';
 import { loadFormat, type ParsedSchema, type SchemaType } from '@odradek/schemas';
 import { select } from '@odradek/sql/testing/in-duckdb';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Builder, builderOf, type ColumnData } from '../../columns/builder.ts';
 import { Misfit } from '../../columns/misfit.ts';
 import type { SqlType } from '../../model/types.ts';

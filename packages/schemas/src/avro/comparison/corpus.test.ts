@@ -8,7 +8,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import avsc from 'avsc';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { avro } from '../format.ts';
 import { parseAvro } from '../schema/parse.ts';
 import { compareAvro } from './compare.ts';
@@ -178,9 +178,9 @@ for (const sides of [
   ['reader', 'writer'],
   ['writer', 'reader'],
 ] as const) {
-  test(`verdicts are those of avsc, ${sides[0] === 'reader' ? 'backward' : 'forward'}`, () => {
+  test(`verdicts are those of avsc, ${sides[0] === 'reader' ? 'backward' : 'forward'}`, async () => {
     const verdicts = { readable: 0, unreadable: 0 };
-    for (const pair of fc.sample(pairs, { seed: SEED, numRuns: PAIRS })) {
+    for (const pair of await fc.sample(pairs, { seed: SEED, numRuns: PAIRS })) {
       const [reader, writer] = [schemaOf(pair, sides[0], ''), schemaOf(pair, sides[1], '')];
       const [read, written] = [reader, writer].map((schema) => parseAvro(JSON.stringify(schema)));
       const faults = compareAvro(read!, written!, 'reader');
@@ -196,8 +196,8 @@ for (const sides of [
   });
 }
 
-test('what avsc writes is valid, survives JSON, and is written again with the same bytes', () => {
-  for (const pair of fc.sample(pairs, { seed: SEED, numRuns: PAIRS / 2 })) {
+test('what avsc writes is valid, survives JSON, and is written again with the same bytes', async () => {
+  for (const pair of await fc.sample(pairs, { seed: SEED, numRuns: PAIRS / 2 })) {
     // In an array, since a top-level `bytes` value has no length in a registry's records.
     const [reader, writer] = (['reader', 'writer'] as const).map((side) =>
       avro.parse(JSON.stringify({ type: 'array', items: schemaOf(pair, side, '') })),

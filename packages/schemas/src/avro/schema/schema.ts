@@ -21,13 +21,7 @@ export interface AvroTree {
 }
 
 export type AvroSchema =
-  | PrimitiveSchema
-  | RecordSchema
-  | EnumSchema
-  | FixedSchema
-  | ArraySchema
-  | MapSchema
-  | UnionSchema;
+  PrimitiveSchema | RecordSchema | EnumSchema | FixedSchema | ArraySchema | MapSchema | UnionSchema;
 
 export type NamedSchema = RecordSchema | EnumSchema | FixedSchema;
 

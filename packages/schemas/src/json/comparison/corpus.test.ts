@@ -6,7 +6,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { Ajv } from 'ajv';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { jsonSchema } from '../format.ts';
 
 const PAIRS = 500;
@@ -75,7 +75,7 @@ function documentsFor({ type, items, properties }: Schema = {}): unknown[] {
   return [valid, { ...valid, other: 1 }, ...varied];
 }
 
-test('verdicts in both directions are those of validating with ajv', () => {
+test('verdicts in both directions are those of validating with ajv', async () => {
   const ajv = new Ajv({
     strict: false,
     meta: false,
@@ -93,7 +93,7 @@ test('verdicts in both directions are those of validating with ajv', () => {
     )
     .filter(([a, b]) => a !== b);
   let compatible = 0;
-  for (const texts of fc.sample(pairs, { seed: 3, numRuns: PAIRS })) {
+  for (const texts of await fc.sample(pairs, { seed: 3, numRuns: PAIRS })) {
     const [old, next] = texts.map((text) => ({
       ours: jsonSchema.parse(text),
       accepts: ajv.compile(JSON.parse(text)),

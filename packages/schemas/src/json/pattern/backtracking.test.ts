@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Budget } from '../../model/limits.ts';
 import { BacktrackingPattern } from './backtracking.ts';
 
@@ -20,7 +20,7 @@ const { expression } = fc.letrec<{ expression: string; term: string }>((tie) => 
   ),
 }));
 
-test('patterns with backreferences match as in JavaScript', () => {
+test('patterns with backreferences match as in JavaScript', async () => {
   const frames = fc.constantFrom(
     (a: string, b: string) => `(${a})(${b})\\1$`,
     (a: string, b: string) => `(?=(${a}))\\1(${b})$`,
@@ -35,7 +35,7 @@ test('patterns with backreferences match as in JavaScript', () => {
     for (const each of all)
       assert.equal(pattern.test(each, new Budget(1e9)), native.test(each), `${source} ${each}`);
   });
-  fc.assert(property, { numRuns: 500, seed: 1 });
+  await fc.assert(property, { numRuns: 500, seed: 1 });
 });
 
 test('a reference to a missing group is refused', () => {

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { Budget } from '../../model/limits.ts';
 import { patternFactory } from './pattern.ts';
 
@@ -33,7 +33,7 @@ function repeat(): fc.Arbitrary<string> {
   return fc.constantFrom('', '', '*', '+', '?', '*?', '{2}', '{0,2}', '{2,}', '{1,3}', '{0}');
 }
 
-test('patterns match as in JavaScript', () => {
+test('patterns match as in JavaScript', async () => {
   const text = fc.string({ unit: fc.constantFrom('a', 'b', 'a', '.', '😀', 'ä'), maxLength: 6 });
   const property = fc.property(expression, fc.array(text, { minLength: 8 }), (source, texts) => {
     const pattern = patternFactory()(source);
@@ -42,7 +42,7 @@ test('patterns match as in JavaScript', () => {
     for (const each of texts)
       assert.equal(pattern.test(each, new Budget()), native.test(each), each);
   });
-  fc.assert(property, { numRuns: 1000 });
+  await fc.assert(property, { numRuns: 1000 });
 });
 
 test('the flags, anchors and classes of Java and RE2 are understood', () => {

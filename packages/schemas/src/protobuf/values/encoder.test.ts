@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
 import { create, toBinary } from '@bufbuild/protobuf';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { protobuf } from '../format.ts';
 
 const [int32, uint32] = [fc.integer(), fc.integer({ min: 0, max: 2 ** 32 - 1 })];
@@ -34,7 +34,7 @@ for (const head of [
   'syntax = "proto3";',
   `edition = "2023"; option features = { message_encoding: DELIMITED, repeated_field_encoding: EXPANDED };`,
 ]) {
-  test(`the bytes are those of Protobuf-ES: ${head.split(';')[0]}`, () => {
+  test(`the bytes are those of Protobuf-ES: ${head.split(';')[0]}`, async () => {
     for (const [type, item] of Object.entries(types)) {
       const isKey = type in keyTypes;
       const text = `${head}
@@ -57,7 +57,7 @@ for (const head of [
         },
         { requiredKeys: [] },
       );
-      for (const value of fc.sample(values, { seed: 2, numRuns: 30 })) {
+      for (const value of await fc.sample(values, { seed: 2, numRuns: 30 })) {
         const bytes = codec.encode(value);
         assert.ok(
           bytes.equals(toBinary(descriptor, create(descriptor, value))),

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { DuckDBInstance } from '@duckdb/node-api';
 import { isLongRun } from '@odradek/world/testing/run-length';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Column, quotedText } from '../../model/types.ts';
 import { systemFunctions } from './functions.ts';
 import { installCatalog, isSystemTable, rewriteForEngine } from './index.ts';
@@ -254,14 +254,14 @@ test('jsonb is JSON, and CAST takes the types of OIDs', async () => {
   assert.deepEqual(rows, [['1', '[]', '{"a":1}', 'orders']]);
 });
 
-test('rewriting copes with any sequence of its words', () => {
+test('rewriting copes with any sequence of its words', async () => {
   const word = fc.constantFrom(
     ...`pg_catalog information_schema . ( ) :: regclass regproc operator collate like in , where oid
     = 'a' '{a}' $1 pg_attribute columns string_to_array as user select not cast case end from join on " '`.split(
       /\s+/,
     ),
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(word, { maxLength: 12 }), (all) => {
       const statement = all.join(' ');
       assert.doesNotThrow(() => rewriteForEngine(statement));

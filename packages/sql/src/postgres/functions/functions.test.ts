@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { Parameter } from '../../model/session.ts';
 import { SqlError } from '../../model/sql-error.ts';
 import { query } from '../../testing/in-duckdb.ts';
@@ -80,16 +80,13 @@ test('any sequence of words is rewritten or refused', async () => {
     ...`select pg_catalog . ( ( ( ) ) ) , , [ ] extract substring to_char format concat round regexp_replace
     json_extract_path from for second 'a' '%s' '9' $1 1 - * ' / ->`.split(/\s+/),
   );
-  const property = fc.asyncProperty(
-    fc.array(word, { maxLength: 12, size: 'max' }),
-    async (words) => {
-      try {
-        macrosFor(await sent(words.join(' ')), []);
-      } catch (error) {
-        assert.ok(error instanceof SqlError, String(error));
-      }
-    },
-  );
+  const property = fc.property(fc.array(word, { maxLength: 12, size: 'max' }), async (words) => {
+    try {
+      macrosFor(await sent(words.join(' ')), []);
+    } catch (error) {
+      assert.ok(error instanceof SqlError, String(error));
+    }
+  });
   await fc.assert(property, { seed: 1, numRuns: 2000 });
 });
 

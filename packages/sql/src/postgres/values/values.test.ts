@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { DuckDBInstance } from '@duckdb/node-api';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { type Cell, quotedText, type SqlType, typeText } from '../../model/types.ts';
 import { Writer } from '../bytes.ts';
 import { parameterOf } from './parameters.ts';
@@ -132,7 +132,7 @@ const list = scalar.map(
 
 test('a value that comes back as a parameter is the same value to DuckDB', async () => {
   const format = fc.constantFrom('text', 'binary');
-  const property = fc.asyncProperty(
+  const property = fc.property(
     fc.oneof(scalar, list),
     format,
     async ([type, cell, expression], format) => {

@@ -24,7 +24,7 @@ async function threeViews(world: World, admin: Admin) {
   return {
     checks,
     async wellInNextRound(): Promise<string[]> {
-      for (const { round } = checks; round === checks.round; ) await world.clock.sleep(100);
+      for (const { round } = checks; round === checks.round;) await world.clock.sleep(100);
       const answers = await Promise.all(views.map((view) => checks.isWell(view, view.current)));
       return NAMES.filter((_, index) => answers[index]);
     },

@@ -37,7 +37,7 @@ function hasRegisters(state: readonly unknown[]): boolean {
 function addHash(state: number[], hash: number): void {
   if (hasRegisters(state)) return raise(state, hash % REGISTER_COUNT, rankOf(hash));
   let low = 0;
-  for (let high = state.length; low < high; ) {
+  for (let high = state.length; low < high;) {
     const middle = (low + high) >>> 1;
     if ((state[middle] ?? 0) < hash) low = middle + 1;
     else high = middle;

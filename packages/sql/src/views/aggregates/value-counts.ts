@@ -64,7 +64,7 @@ function valueCounts(
   const compare = comparatorOf(type);
   const add = (state: Value[], value: Value, weight: number): void => {
     let low = 0;
-    for (let high = state.length / 2; low < high; ) {
+    for (let high = state.length / 2; low < high;) {
       const middle = (low + high) >>> 1;
       if (compare(state[2 * middle] ?? null, value) < 0) low = middle + 1;
       else high = middle;

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { masked, maskedHeaders } from '../../catalog/masks.ts';
 import { expressionOf } from '../../engine/planner/bound-expression.ts';
 import { cellOf, readableType } from '../../engine/result-types.ts';
@@ -123,7 +123,7 @@ test('nested expressions give the same values', async () => {
   await rowsOf("SET TimeZone = 'Europe/Prague'");
   const options = { timeZone: 'Europe/Prague', rowCount: 50, errors: 'ignored' } as const;
   let agreementCount = 0;
-  for (const text of fc.sample(texts, { seed, numRuns: isThorough ? 600 : 40 })) {
+  for (const text of await fc.sample(texts, { seed, numRuns: isThorough ? 600 : 40 })) {
     const outcome = await compared(text, options);
     assert.deepEqual(outcome.differences, []);
     agreementCount += outcome.agreementCount;
@@ -162,7 +162,7 @@ test('random patterns match as in RE2', async () => {
   const patterns = fc.array(fc.constantFrom(...tokens.split(' ')), { minLength: 1, maxLength: 6 });
   await rowsOf("SET TimeZone = 'UTC'");
   let count = 0;
-  for (const parts of fc.sample(patterns, { seed, numRuns: isThorough ? 2000 : 80 })) {
+  for (const parts of await fc.sample(patterns, { seed, numRuns: isThorough ? 2000 : 80 })) {
     const pattern = quotedText(`(${parts.join('')})`);
     const text = `[regexp_replace(#varchar, ${pattern}, '<\\1>', 'g'), regexp_extract(#varchar, ${pattern}, 2, 'i')]`;
     const outcome = await compared(text, { timeZone: 'UTC', rowCount: 60 }).catch((error) => {

@@ -81,7 +81,7 @@ export class OverOperator implements Operator {
       const rows = new PartitionRows(this.#table, partition);
       changes.sort();
       for (const index of this.#calls.keys())
-        for (let done = 0; done < changes.length; ) done = this.#sweep(rows, index, changes, done);
+        for (let done = 0; done < changes.length;) done = this.#sweep(rows, index, changes, done);
       for (const entry of rows.entries) this.#store(entry);
       this.#flushed.push(partition);
     });

@@ -5,7 +5,7 @@ import { builderOf, Misfit, scanColumns } from '@odradek/records';
 import { read, schemaOf, shapeOf, struct } from '@odradek/records/testing';
 import { type ParsedSchema } from '@odradek/schemas';
 import { RecordView } from '@odradek/wire/records';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import {
   type Column,
   type ScalarKind,
@@ -101,8 +101,8 @@ function valuesOf(type: SqlType): fc.Arbitrary<Value> {
   return fc.option(present(type), { freq: 8 });
 }
 
-function samplesOf(type: SqlType): Value[] {
-  return fc.sample(valuesOf(type), { seed: 7, numRuns: 150 });
+async function samplesOf(type: SqlType): Promise<Value[]> {
+  return await fc.sample(valuesOf(type), { seed: 7, numRuns: 150 });
 }
 
 function outputOf(columns: readonly Column[], more: Partial<Output> = {}): Output {
@@ -162,7 +162,7 @@ test('each type comes back from the topic of a view, in its values and its keys'
       input,
       registryOf((id) => schemas[id - 1]!),
     );
-    for (const [copy, value] of samplesOf(type).entries()) {
+    for (const [copy, value] of (await samplesOf(type)).entries()) {
       const key = encoder.key([value], copy)!;
       const row = await reader.read(recordOf(key, encoder.value([value])), 0);
       assert.deepEqual(row, [value, [value]], typeText(type));
@@ -171,10 +171,10 @@ test('each type comes back from the topic of a view, in its values and its keys'
   }
 });
 
-test('a builder gives back the values that were written into it', () => {
+test('a builder gives back the values that were written into it', async () => {
   for (const type of allTypes) {
     const builder = builderOf(type);
-    const values = samplesOf(type);
+    const values = await samplesOf(type);
     values.forEach(valueWriter(builder));
     assert.deepEqual([...values.keys()].map(valueReader(builder)), values, typeText(type));
   }

@@ -107,7 +107,7 @@ export class TableOutput implements Operator {
     let newIndex = 0;
     let oldEnd = before[0]?.[1] ?? Infinity;
     let newEnd = now[0]?.[1] ?? Infinity;
-    for (let copy = 0; oldIndex < before.length || newIndex < now.length; ) {
+    for (let copy = 0; oldIndex < before.length || newIndex < now.length;) {
       const oldRow = before[oldIndex]?.[0];
       const newRow = now[newIndex]?.[0];
       const end = Math.min(oldEnd, newEnd);

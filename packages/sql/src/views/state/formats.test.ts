@@ -1,7 +1,7 @@
 /** Running views have these bytes in their topics and on their disks, so they must never change. */
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import type { SqlType } from '../../model/types.ts';
 import { rowComparatorOf } from '../expressions/order.ts';
 import { intOf, type Value } from '../values/value.ts';
@@ -36,7 +36,7 @@ test('a key has the bytes and the partition of version 1', () => {
   assert.equal(format.keyOf(row.with(2, [0, 30, -5])), format.keyOf(row));
 });
 
-test('keys sort as their rows do, and none is the beginning of another', () => {
+test('keys sort as their rows do, and none is the beginning of another', async () => {
   // Around the powers of two, where an integer gets another byte.
   const integer = fc
     .tuple(fc.bigInt(0n, 126n), fc.bigInt(-2n, 2n), fc.constantFrom(1n, -1n))
@@ -68,6 +68,6 @@ test('keys sort as their rows do, and none is the beginning of another', () => {
         assert.ok(first < AFTER);
       },
     );
-    fc.assert(property, { numRuns: 2000 });
+    await fc.assert(property, { numRuns: 2000 });
   }
 });

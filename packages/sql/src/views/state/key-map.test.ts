@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { KeyMap } from './key-map.ts';
 
-test('it has what a Map has, in the same order, however it grows and shrinks', () => {
+test('it has what a Map has, in the same order, however it grows and shrinks', async () => {
   const keys = fc.array(fc.nat(3000).map(String), { maxLength: 2000, size: 'max' });
   const property = fc.property(fc.array(fc.oneof(keys, fc.constant(['1', '1', '']))), (rounds) => {
     const map = new KeyMap<number>();
@@ -18,5 +18,5 @@ test('it has what a Map has, in the same order, however it grows and shrinks', (
       assert.deepEqual(drained, [...model]);
     }
   });
-  fc.assert(property, { numRuns: 30 });
+  await fc.assert(property, { numRuns: 30 });
 });

@@ -158,7 +158,7 @@ function emptyHead(hasOlder: boolean): Head {
 
 function rowsIn(bytes: string): Kept[] {
   const rows: Kept[] = [];
-  for (reader.open(bytes); !reader.isAtEnd; ) rows.push(reader.row() as Kept);
+  for (reader.open(bytes); !reader.isAtEnd;) rows.push(reader.row() as Kept);
   return rows;
 }
 

@@ -75,7 +75,7 @@ function rowsIn(bytes: string, key: string): Kept[] {
   const rows: Kept[] = [];
   // Searching the bytes is many times faster than decoding them.
   if (!bytes.includes(key)) return rows;
-  for (reader.open(bytes); !reader.isAtEnd; ) {
+  for (reader.open(bytes); !reader.isAtEnd;) {
     const [own, row, weight] = reader.row() as [string, Row, number];
     if (own === key) rows.push([row, weight, 0]);
   }

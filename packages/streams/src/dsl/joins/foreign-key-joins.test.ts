@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import test, { suite } from 'node:test';
 import { Client, serdes } from '@odradek/client/any-world';
 import { isLongRun } from '@odradek/world/testing/run-length';
-import fc from 'fast-check';
+import * as fc from 'fast-check';
 import { BOOTSTRAP, playWithBroker } from '../../../../client/src/testing/simulated-broker.ts';
 import { StreamsBuilder, type Topology, TopologyTestDriver } from '../../index.ts';
 import { KafkaStreams } from '../../runtime/kafka-streams.ts';
@@ -78,9 +78,9 @@ function resultOf(driver: TopologyTestDriver): Record<string, string> {
 
 suite('a join by foreign keys', () => {
   for (const isLeft of [false, true]) {
-    test(`has what both tables have, whatever changes${isLeft ? ', and all rows' : ''}`, () => {
+    test(`has what both tables have, whatever changes${isLeft ? ', and all rows' : ''}`, async () => {
       const topology = orders({ isLeft });
-      fc.assert(
+      await fc.assert(
         fc.property(changes, changes, (before, after) => {
           using first = new TopologyTestDriver(topology);
           pipe(first, before);
@@ -100,7 +100,7 @@ suite('a join by foreign keys', () => {
   for (const hasRecordCache of [false, true]) {
     test(`has what both tables have when updates overtake responses${hasRecordCache ? ', with a cache' : ''}`, async () => {
       const bursts = fc.array(changes, { minLength: 2, maxLength: 4 });
-      const property = fc.asyncProperty(bursts, (all) =>
+      const property = fc.property(bursts, (all) =>
         playWithBroker(async ({ world }) => {
           await using client = new Client(world, {
             bootstrapServers: BOOTSTRAP,

@@ -12,7 +12,7 @@ export interface HttpRoute {
   /**
    * None by default, so that requests within a cluster stay there. `environment` is Node's own
    * rule (`NODE_USE_ENV_PROXY=1` with `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`), except that
-   * loopback addresses are always reached directly. A URL needs Node 22.21 or 24.5.
+   * loopback addresses are always reached directly.
    */
   readonly proxy?: 'environment' | URL | undefined;
   /**

@@ -87,7 +87,7 @@ function expressionAt(site: Site, optionsIndex: number, extent: PatternOptions['
 function matchesIn(text: string, expression: RegularExpression, countMax = Infinity): Match[] {
   const search = expression.searchIn(text);
   const matches: Match[] = [];
-  for (let from = 0; matches.length < countMax; ) {
+  for (let from = 0; matches.length < countMax;) {
     const match = search(from);
     if (match === undefined) break;
     matches.push(match);
