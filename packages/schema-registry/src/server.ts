@@ -6,6 +6,7 @@ import type { ServerTls } from '@odradek/world';
 import { type NodeWorldOptions, nodeWorld } from '@odradek/world/node';
 import { type RegistryOptions, SchemaRegistry, type ServeOptions } from './schema-registry.ts';
 
+export { compatibilityLevels } from '@odradek/schemas';
 export type { SchemaAnswer, SchemaQuestion } from './rules/topic-schemas.ts';
 export { type RegistryOptions, SchemaRegistry, type ServeOptions };
 

@@ -97,8 +97,7 @@ export class NodeRegistry implements Service, SchemaSource {
   }
 
   async #start(signal: AbortSignal): Promise<SchemaRegistry> {
-    const { SchemaRegistry } = await import('@odradek/schema-registry/server');
-    const { compatibilityLevels } = await import('@odradek/schemas');
+    const { compatibilityLevels, SchemaRegistry } = await import('@odradek/schema-registry/server');
     const host = await this.#host();
     const { world, settings } = host;
     const clientOptions = (this.#clientOptions ??= followingKeys(host));
