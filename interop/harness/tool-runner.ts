@@ -43,7 +43,7 @@ export async function runTools(task: ToolsTask, launch = inJava): Promise<readon
     const args = argumentsOf(command, task.node, folder);
     const { stdout, stderr, status } = await launch(command.tool, args, stdinFile);
     const text = `${stdout}\n[standard error]\n${stderr}\n[status ${status}]`;
-    texts.push(text.replaceAll(folder, 'FILES').replace(/^\s+at .*\n/gm, ''));
+    texts.push(text.replaceAll(folder, 'FILES').replace(/^\s+(at .*|\.{3} \d+ more)\n/gm, ''));
   }
   return texts;
 }

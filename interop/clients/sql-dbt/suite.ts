@@ -7,6 +7,7 @@ import { scoreCheckLines } from '../../harness/check-list.ts';
 import { temporaryFolder } from '../../harness/programs/cache.ts';
 import { run } from '../../harness/programs/command.ts';
 import { freePort } from '../../harness/programs/ports.ts';
+import { fromCondaForge } from '../../harness/programs/servers.ts';
 import { pythonWith } from '../../harness/programs/toolchains.ts';
 import type { Suite } from '../../harness/suite.ts';
 
@@ -23,7 +24,11 @@ export const sqlDbt: Suite = {
   hasLongRun: true,
   async run(score, { only, all }) {
     const programs = ['insert', 'dbt'].filter((name) => only.has(name));
-    const python = await pythonWith([join(folder, 'requirements.txt')]);
+    // dbt 1.11 does not start on Python 3.14.
+    const python = await pythonWith(
+      [join(folder, 'requirements.txt')],
+      await fromCondaForge('python3.12'),
+    );
     if (!python.ok) return score.skip('sql-dbt', python.missing);
     const [sqlPort, registryPort] = [await freePort(), await freePort()];
     const registryUrl = `http://127.0.0.1:${registryPort}`;

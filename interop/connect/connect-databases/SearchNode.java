@@ -1,13 +1,18 @@
 import java.util.List;
+import org.opensearch.Version;
 import org.opensearch.common.settings.Settings;
 import org.opensearch.env.Environment;
 import org.opensearch.node.Node;
-import org.opensearch.transport.Netty4Plugin;
+import org.opensearch.plugins.PluginInfo;
+import org.opensearch.transport.Netty4ModulePlugin;
 
 /** OpenSearch from its Maven jars. Arguments: a folder and a port. */
 public class SearchNode extends Node {
+  private static final PluginInfo NETTY = new PluginInfo("transport-netty4", "HTTP", "1", Version.CURRENT, "25",
+      Netty4ModulePlugin.class.getName(), null, List.of(), false);
+
   SearchNode(Settings settings) {
-    super(new Environment(settings, null), List.of(Netty4Plugin.class), true);
+    super(new Environment(settings, null), List.of(NETTY), true);
   }
 
   public static void main(String[] args) throws Exception {

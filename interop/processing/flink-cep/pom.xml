@@ -3,7 +3,7 @@
   <groupId>odradek.interop</groupId><artifactId>flink-cep</artifactId><version>1</version>
   <packaging>pom</packaging>
   <!-- Flink CEP, and Flink's own harness that runs one operator without a cluster. -->
-  <properties><flink>2.4.0</flink></properties>
+  <properties><flink>2.3.0</flink></properties>
   <dependencies>
     <dependency><groupId>org.apache.flink</groupId><artifactId>flink-cep</artifactId><version>${flink}</version></dependency>
     <dependency><groupId>org.apache.flink</groupId><artifactId>flink-streaming-java</artifactId><version>${flink}</version></dependency>
