@@ -4,7 +4,8 @@
  */
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
-import { run } from '../run.ts';
+import { exclusively } from '../../interop/harness/programs/cache.ts';
+import { root, run } from '../run.ts';
 
 /** Both count from 0. */
 export interface Position {
@@ -60,7 +61,8 @@ export async function runStryker(
   files: readonly SourceFile[],
   isLeftOut: (path: SyntaxPath) => boolean,
 ): Promise<Instrumented> {
-  await install();
+  // The proofs run several areas at once, and none may load a half-installed library.
+  await exclusively(join(root, '.cache/stryker'), install);
   const { Instrumenter }: Library = await import(LIBRARY);
   const logger = { debug() {}, info() {}, warn: console.warn, isDebugEnabled: () => false };
   const shouldIgnore = (path: SyntaxPath) => (isLeftOut(path) ? 'left out' : undefined);
