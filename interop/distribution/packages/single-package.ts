@@ -59,7 +59,7 @@ export async function trySinglePackage(
       { cwd, env },
     );
     assert.equal(status, 1);
-    assert.match(stderr, /needs Node 26\.10, this is v20\.20\.2\. Install a later one/);
+    assert.match(stderr, /needs Node 26, this is v20\.20\.2\. Install a later one/);
     assert.doesNotMatch(stderr, /^ +at /m);
   });
   await score.check('its client runs in a bundle', () => {

@@ -119,7 +119,7 @@ async function trySeparatePackages(score: Score, { isLong }: { isLong: boolean }
   await tryBundling(score, application);
 
   const node24 = await nodeOf('24.12.0');
-  const oldest = await nodeOf(`${NODE_NEEDED}.0`);
+  const oldest = await nodeOf(`${NODE_NEEDED}.0.0`);
   // It first installs its own Node, and replaces its process by that.
   await score.check('the command on Node 24.12 does the main job', async () => {
     const machine = await machineWithNode20('10');
@@ -127,7 +127,7 @@ async function trySeparatePackages(score: Score, { isLong }: { isLong: boolean }
     await runMainJob(join(everything, 'node_modules/.bin/odradek'), { ...machine, PATH });
   });
   if (isLong) await tryOtherRuntimes(score, everything);
-  await score.check(`the guides on Node ${NODE_NEEDED}`, async () => {
+  await score.check(`the guides on Node ${NODE_NEEDED}.0`, async () => {
     for (const at of guides.keys()) {
       await using broker = await startBroker();
       const program = `compiled/example-${at + 1}.js`;
@@ -137,7 +137,7 @@ async function trySeparatePackages(score: Score, { isLong }: { isLong: boolean }
   await score.check('an older Node prints the required version', async () => {
     const program = "import('@odradek/broker').catch(({ message }) => console.log(message))";
     const { stdout } = await runOrThrow(node24, ['-e', program], { cwd: everything });
-    assert.match(stdout, /^@odradek\/broker needs Node 26\.10, this is v24\.12\.0\. Install .*\n$/);
+    assert.match(stdout, /^@odradek\/broker needs Node 26, this is v24\.12\.0\. Install .*\n$/);
   });
   await score.check('a test in jest', async () => {
     // In Jest with its default settings, files are CommonJS.
@@ -149,7 +149,7 @@ async function trySeparatePackages(score: Score, { isLong }: { isLong: boolean }
     await runOrThrow(process.execPath, [jest, `--rootDir=${folder}`], { cwd: folder });
   });
   for (const [name, node] of Object.entries({
-    [`Node ${NODE_NEEDED}`]: oldest,
+    [`Node ${NODE_NEEDED}.0`]: oldest,
     [`Node ${process.versions.node}`]: process.execPath,
   })) {
     await tryClient(score, { application, everything }, { name, node });

@@ -3,7 +3,7 @@ import process from 'node:process';
 
 export function checkRuntime(): void {
   const { bun, deno } = process.versions;
-  const advice = 'Use Node 26.10 or later, or connect to "odradek start --in-memory".';
+  const advice = 'Use Node 26 or later, or connect to "odradek start --in-memory".';
   // It would start, and answer no request.
   if (bun !== undefined) throw new Error(`a broker cannot run in Bun ${bun}. ${advice}`);
   // Simple cases work there, so programs that do it are not stopped.

@@ -48,8 +48,8 @@ function install(t: TestContext): Installation {
 
 test('an old Node installs a recent one once, and passes on arguments and status', (t) => {
   const { run } = install(t);
-  const first = run({ node: '26.9.0' }, { PROGRAM: working });
-  assert.match(first.stderr, /^odradek: Node 26.9.0 is too old; installing .*cli\/\.cache\/.*\n$/);
+  const first = run({ node: '25.9.0' }, { PROGRAM: working });
+  assert.match(first.stderr, /^odradek: Node 25.9.0 is too old; installing .*cli\/\.cache\/.*\n$/);
   const second = run({ node: '20.0.0' });
   assert.equal(second.stderr, '');
   for (const { stdout, status } of [first, second])
@@ -71,7 +71,7 @@ test('a Node that cannot be installed or run is reported, and nothing of it stay
     ['#!/bin/sh\necho no libatomic >&2; exit 127', 'it does not run here: no libatomic'],
   ]) {
     const { status, stderr } = run({ node: '20.0.0' }, { PROGRAM });
-    assert.ok(stderr.endsWith(`(${reason}). Install Node 26.10 or later.\n`), stderr);
+    assert.ok(stderr.endsWith(`(${reason}). Install Node 26 or later.\n`), stderr);
     assert.equal(status, 1);
   }
   assert.deepEqual(fs.readdirSync(join(folder, 'packages/cli/.cache')), []);

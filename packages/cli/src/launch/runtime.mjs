@@ -1,11 +1,11 @@
 // Which runtimes can run the command. In the syntax of Node 12, like everything that runs before the check.
 
 /** What `engines` of the command's package names. */
-export const NODE_NEEDED = '26.10';
+export const NODE_NEEDED = '26';
 /** Installed where the machine's Node is older. The same as a checkout uses. */
 export const NODE_OWN = '26.15.1';
 /** The oldest whose npm can install the own Node and a checkout's workspaces. */
-const NODE_LAUNCHING = '18.0';
+const NODE_LAUNCHING = '18';
 
 /** Ends the process on a runtime that can neither run the command nor install a Node that can. */
 export function refuseUnsupported() {
@@ -26,8 +26,6 @@ export function fail(message) {
   process.exit(1);
 }
 
-function isAtLeast(version) {
-  const [major, minor] = process.versions.node.split('.').map(Number);
-  const [majorMin, minorMin] = version.split('.').map(Number);
-  return major > majorMin || (major === majorMin && minor >= minorMin);
+function isAtLeast(major) {
+  return Number.parseInt(process.versions.node, 10) >= Number(major);
 }

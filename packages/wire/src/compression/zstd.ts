@@ -18,7 +18,12 @@ export function compressZstd(bytes: Uint8Array, level: number = ZSTD_LEVEL_DEFAU
   return zstdCompressSync(bytes, { params: { [constants.ZSTD_c_compressionLevel]: level } });
 }
 
-/** The result may be lent: see `output.ts`. */
+/**
+ * The result may be lent: see `output.ts`.
+ *
+ * Node 26.0 takes bytes that were cut short for whole, and answers what there is of them. Records lose
+ * nothing by it: their batch says how many they are.
+ */
 export function decompressZstd(bytes: Uint8Array, bytesMax: number): Buffer {
   output.begin(bytesMax);
   if (directZstd()?.(bytes) === true) return output.finish();
