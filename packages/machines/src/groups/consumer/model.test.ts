@@ -19,7 +19,16 @@ type Step =
   | { readonly do: 'join' | 'beat' | 'settle' | 'leave' | 'lose'; readonly who: number }
   | { readonly do: 'grow' | 'drop'; readonly topic: number }
   | { readonly do: 'pass'; readonly ms: number }
+  | { readonly do: 'subscribe'; readonly who: number; readonly wishes: Wishes }
   | { readonly do: 'move' };
+
+const wishes: fc.Arbitrary<Wishes> = fc.oneof(
+  fc.constant({ subscribedTopicNames: ['t'] }),
+  fc.constant({ subscribedTopicNames: ['t', 'v'] }),
+  fc.constant({ subscribedTopicRegex: 't*' }),
+  fc.constant({ subscribedTopicRegex: 'none*' }),
+  fc.constant({ subscribedTopicNames: ['tu'], serverAssignor: 'range' }),
+);
 
 const who = fc.nat(NAMES.length - 1);
 const step: fc.Arbitrary<Step> = fc.oneof(
@@ -28,6 +37,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   { arbitrary: fc.record({ do: fc.constant('settle' as const), who }), weight: 6 },
   { arbitrary: fc.record({ do: fc.constant('leave' as const), who }), weight: 1 },
   { arbitrary: fc.record({ do: fc.constant('lose' as const), who }), weight: 1 },
+  { arbitrary: fc.record({ do: fc.constant('subscribe' as const), who, wishes }), weight: 2 },
   { arbitrary: fc.record({ do: fc.constant('grow' as const), topic: fc.nat(2) }), weight: 1 },
   { arbitrary: fc.record({ do: fc.constant('drop' as const), topic: fc.nat(2) }), weight: 1 },
   {
@@ -38,13 +48,6 @@ const step: fc.Arbitrary<Step> = fc.oneof(
     weight: 2,
   },
   { arbitrary: fc.constant({ do: 'move' as const }), weight: 1 },
-);
-
-const wishes: fc.Arbitrary<Wishes> = fc.oneof(
-  fc.constant({ subscribedTopicNames: ['t'] }),
-  fc.constant({ subscribedTopicNames: ['t', 'v'] }),
-  fc.constant({ subscribedTopicRegex: 't*' }),
-  fc.constant({ subscribedTopicNames: ['tu'], serverAssignor: 'range' }),
 );
 
 class World {
@@ -76,6 +79,9 @@ class World {
       case 'drop':
         this.#drop(TOPICS[next.topic] ?? 't');
         return;
+      case 'subscribe':
+        this.#subscribe(this.consumers[next.who], next.wishes);
+        return;
       default:
         this.#consumer(next.do, this.consumers[next.who]);
     }
@@ -87,6 +93,11 @@ class World {
     const hasNew = this.trial.topics.byName(topic) === undefined;
     this.trial.topics.put(topic, count);
     this.trial.groups.topicsChanged(new Set([topic]), { hasNew });
+  }
+
+  #subscribe(consumer: TrialConsumer | undefined, next: Wishes): void {
+    if (consumer === undefined || !this.joined.has(consumer)) return;
+    if (consumer.subscribe(next).errorCode !== 0) this.#fenced(consumer);
   }
 
   #drop(topic: string): void {

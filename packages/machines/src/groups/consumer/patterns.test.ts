@@ -60,6 +60,21 @@ suite('subscriptions to patterns', () => {
     assert.equal(a.owned.length, 2);
   });
 
+  test('a member that changes to a pattern without topics hands over its partitions', () => {
+    const trial = new Trial();
+    trial.topics.put('orders', 2);
+    const [a, b] = ['a', 'b'].map((name) => new TrialConsumer(trial, name, byPattern));
+    assert.ok(a !== undefined && b !== undefined);
+    a.join();
+    b.join();
+    settleAll(trial, [a, b]);
+    assert.equal(a.owned[0]?.partitions.length, 1);
+    b.subscribe({ subscribedTopicRegex: 'none*' });
+    trial.pass(10_001);
+    settleAll(trial, [a, b]);
+    assert.deepEqual([a.owned[0]?.partitions.length, b.owned], [2, []]);
+  });
+
   test('the last member with a pattern takes it along', () => {
     const trial = new Trial();
     trial.topics.put('orders', 1);

@@ -114,8 +114,9 @@ export function patternsFound(
   for (const [pattern, resolved] of found) {
     // All its subscribers may have left.
     if (group.details.subscriptions.subscriberCount(pattern) === 0) continue;
-    const before = group.details.subscriptions.resolved().get(pattern)?.topics ?? NO_TOPICS;
-    if (!sameNames(before, resolved.topics)) needsEpoch = true;
+    const before = group.details.subscriptions.resolved().get(pattern);
+    // A change to an unknown pattern has waited for this epoch, even if the pattern matches nothing.
+    if (before === undefined || !sameNames(before.topics, resolved.topics)) needsEpoch = true;
     subscriptions.resolve(pattern, resolved);
     context.effects.write(patternEntry(groupId, pattern, resolved));
   }
@@ -134,5 +135,3 @@ export function patternEntry(
 ): ConsumerPatternEntry {
   return { type: 'consumer-pattern', kind: 'consumer', groupId, pattern, value };
 }
-
-const NO_TOPICS: ReadonlySet<string> = new Set();

@@ -50,7 +50,7 @@ export class TrialConsumer {
   /** An answer was lost: the next request has all fields, and asks for the assignment. */
   isInDoubt = false;
   readonly #trial: Trial;
-  readonly #wishes: Wishes;
+  #wishes: Wishes;
 
   constructor(trial: Trial, memberId: string, wishes: Wishes = { subscribedTopicNames: ['t'] }) {
     this.#trial = trial;
@@ -104,6 +104,13 @@ export class TrialConsumer {
       : this.assigned;
     if (!mustGiveUp) this.assigned = undefined;
     this.beat({ topicPartitions: this.owned });
+  }
+
+  /** Replaces its subscription, and says so at once. */
+  subscribe({ subscribedTopicNames = [], subscribedTopicRegex = '' }: Wishes): PartitionsReply {
+    const subscription = { subscribedTopicNames, subscribedTopicRegex };
+    this.#wishes = { ...this.#wishes, ...subscription };
+    return this.beat(subscription);
   }
 
   leave(memberEpoch = -1): PartitionsReply {
