@@ -29,7 +29,10 @@ export async function checkHistories(score: Score): Promise<void> {
   for (const kind of ['postgresql', 'mysql'] as const) {
     await using server = await startSqlServer(kind);
     await score.check(`${kind}: ${SEEDS} random histories end with equal tables`, async () => {
-      for (let seed = 1; seed <= SEEDS; seed++) await followHistory(server, seed);
+      for (let seed = 1; seed <= SEEDS; seed++)
+        await followHistory(server, seed).catch((error: unknown) =>
+          assert.fail(`seed ${seed}: ${error}`),
+        );
     });
   }
 }

@@ -9,7 +9,10 @@ const OPTIONAL_MAX = 4096;
 export interface SentFields {
   /** In the last schema. */
   readonly required: readonly string[];
-  /** In any schema: late changes bring back earlier ones. */
+  /**
+   * Optional in any schema, or removed from one. A schema that comes back does not become the
+   * registry's latest again, so the next one is compared with a schema that may lack the field.
+   */
   readonly optional: readonly string[];
 }
 
@@ -21,8 +24,8 @@ export function mayBeRequired(sent: SentFields | undefined, { name, schema }: Co
 export function fieldsAfter(sent: SentFields | undefined, columns: readonly Column[]): SentFields {
   const namesOf = (optional: boolean): string[] =>
     columns.filter((column) => column.optional === optional).map(({ name }) => name);
-  return {
-    required: namesOf(false),
-    optional: [...new Set([...(sent?.optional ?? []), ...namesOf(true)])].slice(-OPTIONAL_MAX),
-  };
+  const required = namesOf(false);
+  const noLongerRequired = sent?.required.filter((name) => !required.includes(name)) ?? [];
+  const optional = new Set([...(sent?.optional ?? []), ...noLongerRequired, ...namesOf(true)]);
+  return { required, optional: [...optional].slice(-OPTIONAL_MAX) };
 }
