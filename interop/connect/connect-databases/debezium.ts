@@ -22,6 +22,8 @@ interface Case {
 /** Times of reading, positions of the two snapshots, and texts about the program. */
 const incomparable =
   /\.(ts_[mun]s|doc)$|source\.(version|sequence|thread)$|^\.0\..*source\.(lsn|txId)$/;
+/** The manual lists these as a difference. */
+const replicationOrigin = /\.source\.(fields\.)?origin(_lsn)?(\.|$)/;
 const COMPARED_SCALE = 30;
 const unwrap = {
   transforms: 'row',
@@ -133,6 +135,7 @@ async function compareTopics(bootstrap: string, topic: string, count: number, ig
   const actual = await leavesOfTopic(bootstrap, `${topic}_1`, count);
   const differences = [...new Set([...expected.keys(), ...actual.keys()])]
     .filter((path) => !incomparable.test(path) && !ignored?.test(path))
+    .filter((path) => actual.has(path) || !replicationOrigin.test(path))
     .filter((path) => expected.get(path) !== actual.get(path))
     .map(
       (path) =>
