@@ -25,7 +25,9 @@ export async function compileJava(run: Run, project: string): Promise<[string, .
   // A killed JVM cannot delete its temporary files, so they go where the runner does that.
   const temporary = [`-Djava.io.tmpdir=${run.directory}`, '-XX:-UsePerfData'];
   const shortLived = ['-Xmx1g', '-XX:+UseSerialGC', '-XX:TieredStopAtLevel=1'];
-  return ['java', ...temporary, ...shortLived, '-cp', classPath.join(delimiter)];
+  // Flink and Spark use both, and Java would warn of that at each start.
+  const allowed = ['--enable-native-access=ALL-UNNAMED', '--sun-misc-unsafe-memory-access=allow'];
+  return ['java', ...temporary, ...shortLived, ...allowed, '-cp', classPath.join(delimiter)];
 }
 
 async function runMaven(run: Run, project: string): Promise<void> {
