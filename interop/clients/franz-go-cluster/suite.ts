@@ -22,7 +22,7 @@ const PAUSE_MS = 50_000;
 const RESTARTS_BETWEEN_PAUSES = 24;
 const TIMEOUT_MS = 1_500_000;
 /** Tests that need a listener with SASL, or only wait. */
-const LEFT_OUT = 'SCRAM|SASL|TestIssue337|TestIssue434|TestIssue523';
+const LEFT_OUT = 'SCRAM|SASL|OAuth|TestIssue337|TestIssue434|TestIssue523';
 const FAILED_JOIN = /poll got unexpected errs: \[\{ 0 unable to join group session/;
 
 export const franzGoCluster: Suite = {

@@ -48,6 +48,7 @@ async function runFranzGo(score: Score, options: SuiteOptions): Promise<void> {
     KGO_SEEDS: node.bootstrap,
     KGO_TEST_SCRAM_SEEDS: `127.0.0.1:${saslPort}`,
     KGO_TEST_SCRAM: `${user.name}:${user.password}:256`,
+    KGO_TEST_OAUTH_SEEDS: `127.0.0.1:${saslPort}`,
     KGO_TEST_RF: '1',
     KGO_TEST_RECORDS: String(all ? records.all : records.usual),
   };
@@ -66,7 +67,7 @@ async function runFranzGo(score: Score, options: SuiteOptions): Promise<void> {
   await runAndJudge(score, { ...at, environment: dying, remark }, CHAINS);
 }
 
-/** A node with a second listener that requires SCRAM. */
+/** A node with a second listener that requires SCRAM or an unsigned OAuth token. */
 async function withSaslListener(kind: NodeKind, saslPort: number): Promise<NodeOptions> {
   const ports = { port: await freePort(), controllerPort: await freePort() };
   const at = { PLAINTEXT: ports.port, SASL_PLAINTEXT: saslPort, CONTROLLER: ports.controllerPort };
@@ -76,9 +77,11 @@ async function withSaslListener(kind: NodeKind, saslPort: number): Promise<NodeO
     'advertised.listeners': listeners.join(','),
     'listener.security.protocol.map':
       'PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT,CONTROLLER:PLAINTEXT',
-    'sasl.enabled.mechanisms': 'SCRAM-SHA-256',
+    'sasl.enabled.mechanisms': 'SCRAM-SHA-256,OAUTHBEARER',
     'listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config':
       'org.apache.kafka.common.security.scram.ScramLoginModule required;',
+    'listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config':
+      'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required unsecuredLoginStringClaim_sub="broker";',
   };
   return { kind, ports, properties };
 }
