@@ -73,6 +73,8 @@ export async function startReaders(warehouse: string): Promise<Readers> {
         '-XX:+UseSerialGC',
         '-XX:TieredStopAtLevel=1',
       ],
+      // Without it Netty makes buffers that Arrow cannot use.
+      '--sun-misc-unsafe-memory-access=allow',
       ...opened.map((name) => `--add-opens=java.base/${name}=ALL-UNNAMED`),
       ...['-cp', classPathOf(jars, classes), 'SparkReader', warehouse, temporaryFolder('spark')],
     ]),
