@@ -23,6 +23,7 @@ import { BatchSource } from './batch-source.ts';
 import * as quotas from './client-quotas.ts';
 import * as ofCluster from './cluster.ts';
 import * as configs from './configs.ts';
+import { waitForMetadata } from './current-metadata.ts';
 import * as tokens from './delegation-tokens.ts';
 import * as descriptions from './group-descriptions.ts';
 import * as groups from './groups.ts';
@@ -322,6 +323,14 @@ export class Admin {
 
   describeQuorum(options: AskOptions = {}): Promise<ofCluster.QuorumDescription> {
     return ofCluster.describeQuorum(this.#cluster, options);
+  }
+
+  /**
+   * Waits until all running brokers show the changes that the controller has acknowledged, by default for
+   * at most 5 seconds. Returns false if they do not, or if the user may not describe the cluster.
+   */
+  waitForMetadata(options: AskOptions = {}): Promise<boolean> {
+    return waitForMetadata(this.#cluster, options);
   }
 
   /** The API versions and features that a broker supports. */

@@ -52,7 +52,7 @@ export function aclsAdmin(link: Link): AclsAdmin {
         for (const entry of acl) checkOptionalText(entry[name], name, { mayBeMissing: false });
       }
       for (const entry of acl) checkNumbers(entry, entry);
-      await link.ask((client) => client.admin().createAcls(acl.map(toClientEntry)));
+      await link.change((client) => client.admin().createAcls(acl.map(toClientEntry)));
       return true;
     },
     describeAcls: async (filter) => {
@@ -81,7 +81,7 @@ export function aclsAdmin(link: Link): AclsAdmin {
     deleteAcls: async ({ filters }) => {
       checkList(filters, 'ACL Filter array', { mayBeEmpty: false });
       for (const filter of filters) checkFilter(filter, filter);
-      const deleted = await link.ask((client) =>
+      const deleted = await link.change((client) =>
         Promise.all(filters.map((filter) => client.admin().deleteAcls([toClientFilter(filter)]))),
       );
       return {

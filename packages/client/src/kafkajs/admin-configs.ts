@@ -38,7 +38,7 @@ export function configsAdmin(link: Link): ConfigsAdmin {
           );
         }
       }
-      await link.ask(async (client) => {
+      await link.change(async (client) => {
         const changed = await Promise.all(resources.map((each) => changesTo(client, each)));
         await client.admin().alterConfigs(changed, { validateOnly });
       });

@@ -28,7 +28,7 @@ export function topicsAdmin(link: Link): TopicsAdmin {
       link.ask(async (client) => (await client.admin().listTopics()).map(({ name }) => name)),
     createTopics: async ({ topics, timeout, validateOnly = false, waitForLeaders = true }) => {
       checkNewTopics(topics);
-      return link.ask(async (client) => {
+      return link.change(async (client) => {
         const isNew = await create(client, topics, { validateOnly, ...within(timeout) });
         if (isNew && waitForLeaders && !validateOnly) {
           const names = topics.map(({ topic }) => topic);
@@ -40,7 +40,7 @@ export function topicsAdmin(link: Link): TopicsAdmin {
     deleteTopics: async ({ topics, timeout }) => {
       checkList(topics, 'topics array');
       checkNames(topics, 'topics array');
-      await link.ask((client) => client.admin().deleteTopics(topics, within(timeout)));
+      await link.change((client) => client.admin().deleteTopics(topics, within(timeout)));
     },
     createPartitions: async ({ topicPartitions, validateOnly = false, timeout }) => {
       checkList(topicPartitions, 'topic partitions array', { mayBeEmpty: false });
@@ -50,7 +50,7 @@ export function topicsAdmin(link: Link): TopicsAdmin {
       );
       const grown = topicPartitions.map(({ topic: name, ...rest }) => ({ name, ...rest }));
       const options = { validateOnly, ...within(timeout) };
-      await link.ask((client) => client.admin().createPartitions(grown, options));
+      await link.change((client) => client.admin().createPartitions(grown, options));
       return true;
     },
     fetchTopicMetadata: async ({ topics = [] } = { topics: [] }) => {
@@ -83,7 +83,7 @@ function reassignments(
           return { topic, partition, replicas };
         });
       });
-      await link.ask(async (client) => {
+      await link.change(async (client) => {
         try {
           await client.admin().alterReassignments(moves, within(timeout));
         } catch (error) {

@@ -121,6 +121,15 @@ export class Link {
     }
   }
 
+  /** Like `ask`, for a change of the cluster's metadata. KafkaJS programs expect their next call to see it. */
+  change<T>(task: (client: Client) => Promise<T>): Promise<T> {
+    return this.ask(async (client) => {
+      const result = await task(client);
+      await client.admin().waitForMetadata();
+      return result;
+    });
+  }
+
   async #open(): Promise<Client> {
     const { brokers } = this.#config;
     const bootstrapServers = typeof brokers === 'function' ? await brokers() : brokers;

@@ -22,6 +22,7 @@ interface ClusterContext {
   /** Kills the process of a broker, and starts it again after `offMs`. */
   restart(id: number, offMs: number): Promise<void>;
   readonly machine: BrokerContext['machine'];
+  readonly fabric: Simulation['fabric'];
 }
 
 interface PlayOptions {
@@ -92,6 +93,7 @@ async function play<T>(
     return script({
       world,
       machine: (name) => simulation.machine(name),
+      fabric: simulation.fabric,
       restart: async (id, offMs) => {
         const node = nodes[id - 1];
         if (node === undefined) throw new RangeError(`no broker ${id}`);

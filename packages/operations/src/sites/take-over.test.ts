@@ -28,7 +28,7 @@ function siteWith(isStale: (description: number) => boolean) {
         return true;
       },
     },
-    describeQuorum: async () => ({ highWatermark: 0 }),
+    waitForMetadata: async () => true,
     describeCluster: async () => ({ brokers: [] }),
     describeTopics: async () => [],
     listOffsets: async () => [],

@@ -1,0 +1,93 @@
+/** Each of three brokers in turn gets the metadata late, while the client's requests go to any of them. */
+import assert from 'node:assert/strict';
+import test from 'node:test';
+import { Client } from '../index.ts';
+import { CLUSTER_BOOTSTRAP, playWithCluster } from '../testing/simulated-broker.ts';
+import { aclsAdmin } from './admin-acls.ts';
+import { configsAdmin } from './admin-configs.ts';
+import { topicsAdmin } from './admin-topics.ts';
+import {
+  AclOperationTypes,
+  AclPermissionTypes,
+  AclResourceTypes,
+  ConfigResourceTypes,
+  ResourcePatternTypes,
+} from './constants.ts';
+import { Link } from './link.ts';
+
+const ids = [1, 2, 3];
+const slow = { latencyMsMin: 200, latencyMsMax: 200, bytesPerMs: 100_000 };
+const settings = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:ANONYMOUS',
+};
+const listener = { onRequest: () => undefined, onTimeout: () => undefined };
+
+async function changeAndRead(link: Link, topic: string): Promise<void> {
+  const admin = { ...topicsAdmin(link), ...configsAdmin(link), ...aclsAdmin(link) };
+  await admin.createTopics({ topics: [{ topic }], waitForLeaders: false });
+  assert.deepEqual(await admin.listTopics(), [topic]);
+
+  await admin.createPartitions({ topicPartitions: [{ topic, count: 2 }] });
+  const { topics } = await admin.fetchTopicMetadata({ topics: [topic] });
+  assert.equal(topics[0]?.partitions.length, 2);
+
+  // The second change resets the config that the first has set.
+  const resource = { type: ConfigResourceTypes.TOPIC, name: topic };
+  for (const name of ['retention.ms', 'segment.ms'])
+    await admin.alterConfigs({
+      resources: [{ ...resource, configEntries: [{ name, value: '123456' }] }],
+    });
+  const described = await admin.describeConfigs({ resources: [resource], includeSynonyms: false });
+  assert.deepEqual(
+    described.resources[0]?.configEntries
+      .filter(({ configValue }) => configValue === '123456')
+      .map(({ configName }) => configName),
+    ['segment.ms'],
+  );
+
+  const acl = {
+    resourceType: AclResourceTypes.TOPIC,
+    resourceName: topic,
+    resourcePatternType: ResourcePatternTypes.LITERAL,
+    principal: 'User:reader',
+    host: '*',
+    operation: AclOperationTypes.READ,
+    permissionType: AclPermissionTypes.ALLOW,
+  };
+  await admin.createAcls({ acl: [acl] });
+  assert.equal((await admin.describeAcls(acl)).resources.length, 1);
+  await admin.deleteAcls({ filters: [acl] });
+  assert.equal((await admin.describeAcls(acl)).resources.length, 0);
+
+  await admin.deleteTopics({ topics: [topic] });
+  assert.deepEqual(await admin.listTopics(), []);
+}
+
+test('each call of the admin client sees what the calls before it have changed', () =>
+  playWithCluster(
+    async ({ world, fabric }) => {
+      const config = { brokers: CLUSTER_BOOTSTRAP.split(',') };
+      const link = new Link(world, config, { retry: {}, listener });
+      for (const lagging of ids) {
+        fabric.healAll();
+        for (const other of ids) fabric.slow(`node${other}`, `node${lagging}`, slow);
+        for (let round = 0; round < 4; round++) await changeAndRead(link, `t${lagging}-${round}`);
+      }
+      await link.close();
+    },
+    { settings },
+  ));
+
+test('the wait for the metadata ends in time, and says so, if a broker does not answer', () =>
+  playWithCluster(async ({ world, machine }) => {
+    await using client = new Client(world, { bootstrapServers: CLUSTER_BOOTSTRAP });
+    const admin = client.admin();
+    await admin.createTopics([{ name: 't' }]);
+    assert.equal(await admin.waitForMetadata(), true);
+    const { leaderId } = await admin.describeQuorum();
+    machine(`node${(leaderId % 3) + 1}`).pause();
+    const startMs = world.clock.monotonicMs();
+    assert.equal(await admin.waitForMetadata({ timeoutMs: 500 }), false);
+    assert.ok(world.clock.monotonicMs() - startMs < 700);
+  }));
