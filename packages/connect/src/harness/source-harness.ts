@@ -18,6 +18,18 @@ export async function testSource(
   return harness;
 }
 
+/** A source that heard of a written record or a stored offset would acknowledge it to the other system. */
+export function onTrial(connector: SourceConnector): SourceConnector {
+  const read: SourceConnector['read'] = (task) =>
+    connector.read({
+      ...task,
+      isTrial: true,
+      onWritten: () => undefined,
+      storeOffsets: async () => undefined,
+    });
+  return { ...connector, read };
+}
+
 interface Task {
   readonly events: EventEmitter;
   readonly written: Positions;
@@ -152,6 +164,7 @@ export class SourceHarness implements AsyncDisposable {
         offsetOf: async (partition: Position) => this.#stored.get(partition),
         storedOffsets: async () => this.offsets,
         advance: (partition, offset) => void this.#steps.push({ task, partition, offset }),
+        storeOffsets: async () => this.commit(),
         onWritten: (listener) => void task.events.on('written', listener),
         onCommitted: (listener) => void task.events.on('committed', listener),
       });

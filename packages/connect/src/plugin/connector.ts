@@ -103,7 +103,7 @@ export interface SourceTask<Config> extends ConnectorContext<Config> {
    * unless the connector commits its own transactions.
    */
   advance(partition: Position, offset: Position): void;
-  /** Stores the offsets so far, without waiting for the next commit. Only on a worker. */
+  /** Stores the offsets so far, without waiting for the next commit. Under `connect try`, it stores nothing. */
   storeOffsets?(): Promise<void>;
   /**
    * Called when a record is in its topic, with its offset there; or without one, if it was dropped.

@@ -5,7 +5,7 @@ import { type Setup, type SetupOptions, setUp } from '../config/setup.ts';
 import { demandValid, validate } from '../config/validation.ts';
 import { toJsonText } from '../data/json.ts';
 import type { ConnectRecord } from '../data/record.ts';
-import { testSource } from '../harness/source-harness.ts';
+import { onTrial, testSource } from '../harness/source-harness.ts';
 import type { SourceConnector } from '../plugin/connector.ts';
 import { type Properties, parseConfig } from '../plugin/settings.ts';
 import {
@@ -53,10 +53,7 @@ async function* ofSource(
   options: PreviewOptions,
 ) {
   const stages = await sourceStages(setup, properties);
-  // A source that heard of a written record would acknowledge it to its sender.
-  const read: SourceConnector['read'] = (task) =>
-    connector.read({ ...task, isTrial: true, onWritten: () => undefined });
-  await using source = await testSource({ ...connector, read }, properties);
+  await using source = await testSource(onTrial(connector), properties);
   for (const record of await source.takeUpTo(options.count, options)) {
     yield [
       { stage: 'source', text: recordText(record) },

@@ -154,6 +154,8 @@ test('a change that cannot keep the bytes is noted once, and so is the way back'
     capture.send(before, cell);
     for (const key of [after, before]) {
       assert.deepEqual(capture.send(key, cell), capture.eventsOf(key).keySchema);
+      // A long snapshot may be interrupted before the next review.
+      if (key === after) await capture.restart();
       assert.deepEqual(capture.takeNotes(), ['key-converted']);
       await capture.restart();
       capture.send(key, cell);

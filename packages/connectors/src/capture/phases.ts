@@ -25,6 +25,8 @@ export async function* capture(
     onChange: () => task.advance(sourcePartition, { ...reached, ...setAside.state }),
   });
   for await (const batch of phases(task, log, { scope, setAside }, stored)) {
+    // The registry and the topics remember a schema after a crash, so the next run must know it too.
+    if (log.states.takeNewSchemas()) await task.storeOffsets?.();
     reached = batch.offset;
     const { records } = batch;
     const offset = { ...reached, ...setAside.state };

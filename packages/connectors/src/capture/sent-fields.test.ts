@@ -5,7 +5,8 @@ import type { Column } from '../sql/columns.ts';
 import { fieldsAfter, mayBeRequired, type SentFields } from './sent-fields.ts';
 
 const kind = fc.constantFrom('absent', 'nullable', 'required', 'with default');
-const tables = fc.array(fc.record({ a: kind, b: kind }), { maxLength: 12, size: 'max' });
+const step = fc.record({ table: fc.record({ a: kind, b: kind }), isWritten: fc.boolean() });
+const steps = fc.array(step, { maxLength: 12, size: 'max' });
 
 function columnsOf(table: Readonly<Record<string, string>>): Column[] {
   return Object.entries(table)
@@ -30,17 +31,17 @@ function register(versions: (readonly Column[])[], columns: readonly Column[]): 
   versions.push(columns);
 }
 
-test('a registry accepts each schema, however columns come, go and change', () =>
+test('a registry accepts each schema, however columns change and whichever schemas it has missed', () =>
   fc.assert(
-    fc.property(tables, (all) => {
+    fc.property(steps, (all) => {
       const versions: Column[][] = [];
       let sent: SentFields | undefined;
-      for (const table of all) {
+      for (const { table, isWritten } of all) {
         const columns = columnsOf(table).map((column) =>
           mayBeRequired(sent, column) ? column : { ...column, optional: true },
         );
         sent = fieldsAfter(sent, columns);
-        register(versions, columns);
+        if (isWritten) register(versions, columns);
       }
     }),
     { numRuns: 5000 },

@@ -22,7 +22,6 @@ import { TableStates } from './table-states.ts';
 
 const LONGEST_PAUSE_MS = 600_000;
 const SET_ASIDE = 'capture.table-set-aside db.a';
-const columns = ['id', 'n'].map((name) => ({ name, optional: true, ...plainTypes.string }));
 
 /** Only the schema of `db.a` changes. Its version is in the `source` of its events. */
 class Database {
@@ -32,6 +31,7 @@ class Database {
   key = ['id'];
   model: Partial<TableModel> = {};
   version = 0;
+  isNullable = true;
   /** The position of the last reader. */
   readCount = 0;
 
@@ -44,8 +44,10 @@ class Database {
   }
 
   open(task: CaptureTask): ChangeLog {
+    const columns = () =>
+      ['id', 'n'].map((name) => ({ name, optional: this.isNullable, ...plainTypes.string }));
     const eventsOf = (name: string) =>
-      new TableEvents({ name, columns, key: this.key }, task.config, schemas.struct({}));
+      new TableEvents({ name, columns: columns(), key: this.key }, task.config, schemas.struct({}));
     const read = (table: string, rows: string[][]) => ({
       events: eventsOf(table),
       source: { version: this.version },
@@ -88,11 +90,14 @@ class Database {
 }
 
 type Table = 'db.a' | 'db.b';
+type Commit = 'whole' | 'torn' | 'none';
 
 class Worker {
   readonly copies = { 'db.a': new Map<unknown, unknown>(), 'db.b': new Map<unknown, unknown>() };
   readonly problems = new Map<string, string>();
   readonly accepted = new Set([0]);
+  /** For each event, whether its schema has the column `n` as optional. */
+  readonly optionals: boolean[] = [];
   readonly #stored = new Map<string, Position>();
   readonly #reached = new Map<string, Position>();
   readonly #database: Database;
@@ -117,12 +122,9 @@ class Worker {
   }
 
   /** A commit that is `torn` stores only the main offset. */
-  async restart(commit: 'whole' | 'torn' | 'none'): Promise<void> {
+  async restart(commit: Commit): Promise<void> {
     await this.#batches.return(undefined);
-    for (const [partition, offset] of this.#reached)
-      if (commit === 'whole' || (commit === 'torn' && !partition.includes('"part"')))
-        this.#stored.set(partition, offset);
-    this.#reached.clear();
+    this.#commit(commit);
     this.#batches = this.#start();
   }
 
@@ -135,6 +137,13 @@ class Worker {
     }
   }
 
+  #commit(commit: Commit): void {
+    for (const [partition, offset] of this.#reached)
+      if (commit === 'whole' || (commit === 'torn' && !partition.includes('"part"')))
+        this.#stored.set(partition, offset);
+    this.#reached.clear();
+  }
+
   #start(): AsyncGenerator<readonly SourceRecord[]> {
     const known: Partial<CaptureTask> = {
       ...resolved(captureSettings, this.#properties),
@@ -144,6 +153,7 @@ class Worker {
       storedOffsets: async () =>
         [...this.#stored].map(([key, offset]) => ({ partition: JSON.parse(key), offset })),
       advance: (partition, offset) => void this.#reached.set(JSON.stringify(partition), offset),
+      storeOffsets: async () => this.#commit('whole'),
       onSchemaRefused: (listener) => void (this.#onRefused = listener),
     };
     const task = { ...known, log: { info: () => undefined } } as unknown as CaptureTask;
@@ -160,7 +170,10 @@ class Worker {
     const refused = first < 0 ? [] : own.slice(first);
     const error = new SchemaRefusedError('it does not fit', 'Allow it.');
     if (refused.length > 0 && !this.#onRefused(refused, error)) throw error;
-    for (const { topic, key, value } of batch.filter((each) => !refused.includes(each))) {
+    const written = batch.filter((each) => !refused.includes(each));
+    for (const { topic, key, value, valueSchema } of written) {
+      const row = valueSchema?.fields?.find(({ name }) => name === 'after')?.schema;
+      if (row && topic === 's.db.a') this.optionals.push(row.fields?.[1]?.schema.optional === true);
       const copy = this.copies[topic.slice('s.'.length) as Table];
       const after: Struct | null | undefined = Object(value).after;
       if (after) copy.set(after['id'], after['n']);
@@ -210,6 +223,22 @@ test('a refused table stops no other, and ends up right or named, whenever the r
     assert.deepEqual([...worker.problems], []);
   });
   await fc.assert(history, { seed: 1, numRuns: 150 });
+});
+
+test('a column that was sent as optional stays optional, whenever the crashes are', async () => {
+  const migration = fc.record({ isNullable: fc.boolean(), step });
+  const history = fc.property(fc.array(migration, { minLength: 5 }), async (steps) => {
+    const database = new Database();
+    const worker = new Worker(database);
+    for (const { isNullable, step: next } of steps) {
+      database.isNullable = isNullable;
+      database.write('db.a', next.id, 'new');
+      await worker.poll(2 * next.polls);
+      if (next.restart !== null) await worker.restart(next.restart);
+    }
+    assert.doesNotMatch(worker.optionals.join(), /true,false/);
+  });
+  await fc.assert(history);
 });
 
 async function refusedIn(database: Database, more: Properties = {}): Promise<Worker> {

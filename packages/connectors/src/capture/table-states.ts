@@ -25,6 +25,8 @@ export interface TableState {
   readonly readIn?: string | undefined;
   readonly fields?: SentFields;
   readonly keys?: SentKeys;
+  /** Keys were sent in another form since the last review. Unlike other notes, a restart would not find this one again. */
+  readonly hasConvertedKeys?: true | undefined;
   readonly hidden?: HiddenState | undefined;
   /** What the user may not select: a database, a table, and columns. */
   readonly denied?: readonly [db: string, table: string, selected: string] | undefined;
@@ -35,7 +37,8 @@ export class TableStates implements Iterable<[string, TableState]> {
   needsReview = false;
   readonly #task: Pick<CaptureTask, 'config' | 'advance' | 'storedOffsets'>;
   readonly #states = new Map<string, TableState>();
-  #noted = new Map<string, TableChange[]>();
+  readonly #noted = new Map<string, TableChange[]>();
+  #hasNewSchemas = false;
 
   constructor(task: Pick<CaptureTask, 'config' | 'advance' | 'storedOffsets'>) {
     this.#task = task;
@@ -50,7 +53,10 @@ export class TableStates implements Iterable<[string, TableState]> {
     for (const { partition, offset } of await this.#task.storedOffsets()) {
       if (partition['server'] !== server || partition['part'] !== 'table') continue;
       checkVersion(offset);
-      this.#states.set(String(partition['table']), JSON.parse(String(offset['state'])));
+      const table = String(partition['table']);
+      const state: TableState = JSON.parse(String(offset['state']));
+      this.#states.set(table, state);
+      if (state.hasConvertedKeys) this.note(table, { type: 'key-converted' });
     }
   }
 
@@ -65,24 +71,34 @@ export class TableStates implements Iterable<[string, TableState]> {
     const state = JSON.stringify(after);
     if (state === JSON.stringify(before)) return;
     this.#states.set(table, after);
+    this.#hasNewSchemas ||= 'fields' in changes || 'keys' in changes;
     const partition = { server: this.#task.config['topic.prefix'], part: 'table', table };
     this.#task.advance(partition, { version: STATE_VERSION, state });
+  }
+
+  /** Whether the fields or keys of a table have changed since the last call. */
+  takeNewSchemas(): boolean {
+    const hasNew = this.#hasNewSchemas;
+    this.#hasNewSchemas = false;
+    return hasNew;
   }
 
   /** For a change that the log shows, and that the catalog may no longer show. */
   note(table: string, change: TableChange): void {
     this.#noted.set(table, [...(this.#noted.get(table) ?? []), change]);
     this.needsReview = true;
+    if (change.type === 'key-converted') this.update(table, { hasConvertedKeys: true });
   }
 
-  /** A truncate event has removed the rows that the notes are about. */
+  /** For notes that are taken, or whose rows a truncate event has removed. */
   forgetNotes(table: string): void {
     this.#noted.delete(table);
+    if (this.get(table)?.hasConvertedKeys) this.update(table, { hasConvertedKeys: undefined });
   }
 
   takeNotes(): Map<string, TableChange[]> {
-    const noted = this.#noted;
-    this.#noted = new Map();
+    const noted = new Map(this.#noted);
+    for (const table of noted.keys()) this.forgetNotes(table);
     this.needsReview = false;
     return noted;
   }

@@ -1,6 +1,6 @@
 /** The rules that every source keeps. */
 import type { Struct } from '../../data/values.ts';
-import type { SourceConnector } from '../../plugin/connector.ts';
+import { onTrial } from '../source-harness.ts';
 import { demandNoDifferences, differences, idOf, missingIds } from './comparison.ts';
 import { type Contract, contractOf, type Definition } from './contract.ts';
 import { conversionsOf, throughTopic } from './conversions.ts';
@@ -153,9 +153,7 @@ async function checkValues(scene: SourceScene): Promise<void> {
 
 async function checkTrial(scene: SourceScene): Promise<void> {
   const { subject } = scene;
-  const read: SourceConnector['read'] = (task) =>
-    subject.connector.read({ ...task, isTrial: true, onWritten: () => undefined });
-  const connector = { ...subject.connector, read };
+  const connector = onTrial(subject.connector);
   const rows = numberedRows(1, 1);
   await using run = new SourceRun(scene);
   await run.write(rows);
