@@ -4,7 +4,8 @@ import { type ProofResult, proofVerdictOf } from '../tiers/proof-results.ts';
 import { proofLines } from './proofs.ts';
 
 function resultOf(type: 'passed' | 'failed', missing: readonly string[] = []): ProofResult {
-  return { verdict: proofVerdictOf({ type, missing }), commit: 'abc', date: '2027-01-03', seed: 1 };
+  const verdict = proofVerdictOf({ type, missing });
+  return { verdict, commit: 'abc', product: 'def', date: '2027-01-03', seed: 1 };
 }
 
 test('only a proof that has run whole counts as passed', () => {
@@ -14,7 +15,7 @@ test('only a proof that has run whole counts as passed', () => {
     ['simulation/c', resultOf('failed')],
   ]);
   const [, , row = '', ...rest] = proofLines([...results.keys(), 'simulation/d'], results);
-  assert.match(row, /\| 1 passed, 2 \*\*not passed\*\*, 1 without a stored result \| `abc` \|$/);
+  assert.match(row, /\| 1 passed, 2 \*\*not passed\*\*, 1 without a stored result \| `def` \|$/);
   assert.deepEqual(rest, [
     '',
     '- `simulation/b` lacked a tool for some of its checks, at commit `abc`.',

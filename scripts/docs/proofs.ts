@@ -78,7 +78,7 @@ export function proofLines(names: readonly string[], results: ProofResults): str
     return [`- \`${name}\` ${what}, at commit \`${result.commit}\`.`];
   });
   return [
-    '| what is tested | against what | proofs | commits |',
+    '| what is tested | against what | proofs | product code |',
     '|---|---|---|---|',
     ...rows,
     ...(notPassed.length > 0 ? ['', ...notPassed] : []),
@@ -94,7 +94,7 @@ function cellsOf(names: readonly string[], results: ProofResults): string {
     [names.length - stored.length, 'without a stored result'],
   ] as const;
   const shown = counts.filter(([count]) => count > 0).map((pair) => pair.join(' '));
-  const commits = new Set(stored.map(({ commit }) => `\`${commit}\``));
+  const commits = new Set(stored.map(({ product }) => `\`${product}\``));
   return `${shown.join(', ')} | ${[...commits].join(', ')}`;
 }
 

@@ -9,6 +9,8 @@ type Verdict = 'passed' | 'incomplete' | 'failed';
 export interface ProofResult {
   readonly verdict: Verdict;
   readonly commit: string;
+  /** The last commit that had changed the product, and not only tests or pages. */
+  readonly product: string;
   /** Such as 2027-01-03. */
   readonly date: string;
   readonly seed: number;
@@ -27,9 +29,9 @@ export function readResults(file: string): ProofResults {
   const lines = existsSync(file) ? readFileSync(file, 'utf8').trim().split(/\r?\n/).slice(1) : [];
   return new Map(
     lines.map((line) => {
-      const [name = '', word, commit = '', date = '', seed] = line.split('\t');
+      const [name = '', word, commit = '', product = '', date = '', seed] = line.split('\t');
       const verdict = word === 'passed' || word === 'incomplete' ? word : 'failed';
-      return [name, { verdict, commit, date, seed: Number(seed) }];
+      return [name, { verdict, commit, product, date, seed: Number(seed) }];
     }),
   );
 }
@@ -37,9 +39,9 @@ export function readResults(file: string): ProofResults {
 export function writeResults(file: string, results: ProofResults): void {
   const lines = Array.from(
     results,
-    ([name, { verdict, commit, date, seed }]) =>
-      `${[name, verdict, commit, date, seed].join('\t')}\n`,
+    ([name, { verdict, commit, product, date, seed }]) =>
+      `${[name, verdict, commit, product, date, seed].join('\t')}\n`,
   );
   mkdirSync(dirname(file), { recursive: true });
-  writeFileSync(file, `proof\tresult\tcommit\tdate\tseed\n${lines.toSorted().join('')}`);
+  writeFileSync(file, `proof\tresult\tcommit\tproduct\tdate\tseed\n${lines.toSorted().join('')}`);
 }

@@ -1,10 +1,14 @@
 /** Asks Git how the files differ from a commit. */
 import { spawnSync } from 'node:child_process';
-import { createHash } from 'node:crypto';
-import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { root } from '../run.ts';
 import { refuse } from './command.ts';
+
+/** What users run, as Git's pathspecs. Tests, pages and stored results change without it. */
+const product = [
+  ...['packages', 'bin', 'config', 'deploy', 'monitoring', 'examples', 'Dockerfile'],
+  ...['package.json', 'package-lock.json'],
+  ...[':(exclude)*.test.ts', ':(exclude)*.md'],
+];
 
 /** Also new files, and both names of a moved one. */
 export function changedSince(commit: string): string[] {
@@ -27,14 +31,10 @@ export function cleanCommit(): string | undefined {
   return git('rev-parse', '--short=8', 'HEAD').trim();
 }
 
-/** Changes with any file that Git does not ignore. */
-export function sourcesDigest(): string {
-  const hash = createHash('sha256').update(git('rev-parse', 'HEAD^{tree}'));
-  for (const file of changedSince('HEAD')) {
-    const path = join(root, file);
-    hash.update(file).update(existsSync(path) ? readFileSync(path) : '');
-  }
-  return hash.digest('hex').slice(0, 12);
+/** The last commit that has changed the product, or undefined if any of its files differs from that commit. */
+export function productCommit(folder: string = root): string | undefined {
+  if (git('-C', folder, 'status', '--porcelain', '--', ...product) !== '') return undefined;
+  return git('-C', folder, 'log', '-1', '--abbrev=8', '--format=%h', '--', ...product).trim();
 }
 
 function git(...args: string[]): string {
