@@ -75,6 +75,23 @@ suite('subscriptions to patterns', () => {
     assert.deepEqual([a.owned[0]?.partitions.length, b.owned], [2, []]);
   });
 
+  test('the first lookup makes an epoch even if nothing matches, as in Kafka after 4.4.0', () => {
+    const trial = new Trial();
+    trial.holdsLookups = true;
+    const a = new TrialConsumer(trial, 'a', byPattern);
+    assert.equal(a.join().memberEpoch, 1);
+    for (const lookUp of trial.heldLookups) lookUp();
+    trial.holdsLookups = false;
+    assert.equal(a.beat().memberEpoch, 2);
+    trial.topics.put('orders', 3);
+    trial.groups.topicsChanged(new Set(['orders']), { hasNew: true });
+    trial.pass(10_001);
+    a.beat();
+    a.beat();
+    a.settle();
+    assert.deepEqual([a.epoch, a.owned[0]?.partitions], [3, [0, 1, 2]]);
+  });
+
   test('the last member with a pattern takes it along', () => {
     const trial = new Trial();
     trial.topics.put('orders', 1);
