@@ -96,6 +96,7 @@ export async function followWithClients(score: Score): Promise<void> {
         const tookMs = await untilServed(application);
         score.say(`${application.name} is served ${(tookMs / 1000).toFixed(1)} s after ${what}`);
         await checkRecords(client, application, { fromMs, isPlanned: how === 'switch-over' });
+        await untilCommitted(client, application);
       }),
     );
     await Promise.all(checks);
@@ -123,6 +124,20 @@ async function untilServed(application: AnyApplication): Promise<number> {
     assert.ok(isServed, `${application.name} is not served`);
   }, WAIT);
   return Date.now() - sinceMs;
+}
+
+/**
+ * A consumer may fetch for seconds before it learns that a failover has ended its session. It then reads
+ * again from its committed offsets, which must not count against the next move.
+ */
+async function untilCommitted(client: Client, { name }: AnyApplication): Promise<void> {
+  const committed = async (): Promise<number> =>
+    (await client.admin().listGroupOffsets(name)).reduce((sum, { offset }) => sum + offset, 0);
+  const before = await committed();
+  await eventually(
+    async () => assert.ok((await committed()) > before, `${name} does not commit`),
+    WAIT,
+  );
 }
 
 async function checkRecords(
