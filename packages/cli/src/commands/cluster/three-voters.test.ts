@@ -79,14 +79,13 @@ suite('a quorum of three', () => {
     const old = await eventually(() =>
       admin.describeConfigs([{ type: 'topic', name: 'orders' }], { keys: ['min.insync.replicas'] }),
     );
-    const versions = await admin.describeVersions();
     await succeeds('configs alter topic orders --set min.insync.replicas=1');
     const prototype = Object.getPrototypeOf(admin) as Admin;
     t.mock.method(prototype, 'describeConfigs', async () => old);
-    t.mock.method(prototype, 'describeVersions', async () => {
-      // The broker catches up after this response.
+    t.mock.method(prototype, 'waitForMetadata', () => {
+      // The broker catches up during this wait.
       t.mock.restoreAll();
-      return versions;
+      return admin.waitForMetadata();
     });
     await succeeds('topics alter orders --replication-factor 1');
     await succeeds('topics delete orders');
