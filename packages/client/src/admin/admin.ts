@@ -125,6 +125,14 @@ export class Admin {
     return configs.alterConfigs(this.#cluster, resources, options);
   }
 
+  /** Sets these configs of each resource, and resets all its others to their defaults. */
+  replaceConfigs(
+    resources: Parameters<typeof configs.replaceConfigs>[1],
+    options: topics.ChangeOptions = {},
+  ): Promise<void> {
+    return configs.replaceConfigs(this.#cluster, resources, options);
+  }
+
   listConfigResources(
     types: readonly configs.ResourceTypeName[] = [],
     options: AskOptions = {},

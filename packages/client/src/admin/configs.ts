@@ -1,7 +1,8 @@
 /**
  * Reads and changes the configs of topics, brokers, groups and client metrics.
  *
- * Spec: DescribeConfigs, IncrementalAlterConfigs, ListConfigResources; KIP-133, KIP-226, KIP-339.
+ * Spec: DescribeConfigs, AlterConfigs, IncrementalAlterConfigs, ListConfigResources;
+ * KIP-133, KIP-226, KIP-339.
  */
 
 import { errorCode } from '@odradek/wire';
@@ -88,6 +89,11 @@ export interface ConfigChange {
   readonly value?: string | undefined;
 }
 
+interface ConfigValue {
+  readonly name: string;
+  readonly value: string;
+}
+
 export async function describeConfigs(
   cluster: Cluster,
   resources: readonly ConfigResource[],
@@ -126,8 +132,31 @@ export async function describeConfigs(
   return described;
 }
 
-export async function alterConfigs(
+export function alterConfigs(
   cluster: Cluster,
+  resources: readonly (ConfigResource & { readonly changes: readonly ConfigChange[] })[],
+  options: ChangeOptions,
+): Promise<void> {
+  return sendChanges(cluster, wire.incrementalAlterConfigs, resources, options);
+}
+
+/** The controller resets the other configs, so the result does not depend on what a broker shows. */
+export function replaceConfigs(
+  cluster: Cluster,
+  resources: readonly (ConfigResource & { readonly configs: readonly ConfigValue[] })[],
+  options: ChangeOptions,
+): Promise<void> {
+  const changed = resources.map(({ type, name, configs }) => ({
+    type,
+    name,
+    changes: configs.map((config) => ({ ...config, operation: 'set' as const })),
+  }));
+  return sendChanges(cluster, wire.alterConfigs, changed, options);
+}
+
+async function sendChanges(
+  cluster: Cluster,
+  api: typeof wire.incrementalAlterConfigs | typeof wire.alterConfigs,
   resources: readonly (ConfigResource & { readonly changes: readonly ConfigChange[] })[],
   options: ChangeOptions,
 ): Promise<void> {
@@ -146,9 +175,7 @@ export async function alterConfigs(
       validateOnly: options.validateOnly ?? false,
     };
     const answer = await cluster.retry('changing settings', options, (attempt) =>
-      node < 0
-        ? cluster.controller(wire.incrementalAlterConfigs, body, attempt)
-        : cluster.node(node, wire.incrementalAlterConfigs, body, attempt),
+      node < 0 ? cluster.controller(api, body, attempt) : cluster.node(node, api, body, attempt),
     );
     for (const result of answer.responses) {
       if (result.errorCode === 0) continue;

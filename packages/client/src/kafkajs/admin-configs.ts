@@ -1,9 +1,4 @@
-/**
- * Topic and broker configs in KafkaJS's admin client.
- *
- * `alterConfigs` gets all configs of a resource, and resets the others to their defaults. It takes
- * two requests here, because Kafka has deprecated the one that does this.
- */
+/** Topic and broker configs in KafkaJS's admin client. */
 import type { Client, ConfigSourceName, ResourceTypeName } from '../index.ts';
 import type { ConfigsAdmin, IResourceConfig, ResourceConfigQuery } from './admin-types.ts';
 import { checkList, checkMember, checkText } from './checks.ts';
@@ -38,10 +33,7 @@ export function configsAdmin(link: Link): ConfigsAdmin {
           );
         }
       }
-      await link.change(async (client) => {
-        const changed = await Promise.all(resources.map((each) => changesTo(client, each)));
-        await client.admin().alterConfigs(changed, { validateOnly });
-      });
+      await link.change((client) => alter(client, resources, { validateOnly }));
       const altered = resources.map(({ type: resourceType, name: resourceName }) => ({
         errorCode: 0,
         errorMessage: '',
@@ -83,21 +75,27 @@ async function describe(
   };
 }
 
-async function changesTo(client: Client, { type, name, configEntries }: IResourceConfig) {
-  const resource = { type: typeName(type), name };
-  const [described] = await client.admin().describeConfigs([resource]);
-  const named = new Set(configEntries.map((entry) => entry.name));
-  const own = resource.type === 'topic' ? 'DYNAMIC_TOPIC_CONFIG' : 'DYNAMIC_BROKER_CONFIG';
-  const gone = (described?.entries ?? []).filter(
-    (entry) => entry.source === own && !named.has(entry.name),
-  );
-  return {
-    ...resource,
-    changes: [
-      ...gone.map((entry) => ({ name: entry.name, operation: 'delete' as const })),
-      ...configEntries.map((entry) => ({ ...entry, operation: 'set' as const })),
-    ],
-  };
+/** KafkaJS's `alterConfigs` gets all configs of a resource, and resets the others to their defaults. */
+async function alter(
+  client: Client,
+  resources: readonly IResourceConfig[],
+  options: { readonly validateOnly: boolean },
+): Promise<void> {
+  const all = resources.map(({ type, name, configEntries: configs }) => ({
+    type: typeName(type),
+    name,
+    configs,
+  }));
+  const stored = all.filter(({ type }) => type !== 'brokerLogger');
+  await client.admin().replaceConfigs(stored, options);
+  // Kafka changes the levels of loggers only one by one.
+  const loggers = all
+    .filter(({ type }) => type === 'brokerLogger')
+    .map(({ configs, ...resource }) => ({
+      ...resource,
+      changes: configs.map((config) => ({ ...config, operation: 'set' as const })),
+    }));
+  await client.admin().alterConfigs(loggers, options);
 }
 
 function checkResources(resources: readonly (IResourceConfig | ResourceConfigQuery)[]): void {

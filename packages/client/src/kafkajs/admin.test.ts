@@ -92,6 +92,28 @@ suite('KafkaJS’s admin client', () => {
       );
     }));
 
+  test('changes the level of a logger together with the configs of a broker', () =>
+    withAdmin(async (admin) => {
+      const changes = [
+        { type: ConfigResourceTypes.BROKER_LOGGER, name: 'root', value: 'ERROR' },
+        { type: ConfigResourceTypes.BROKER, name: 'max.connections', value: '500' },
+      ];
+      await admin.alterConfigs({
+        resources: changes.map(({ type, ...entry }) => ({
+          type,
+          name: '1',
+          configEntries: [entry],
+        })),
+      });
+      const { resources } = await admin.describeConfigs({
+        resources: changes.map(({ type, name }) => ({ type, name: '1', configNames: [name] })),
+      });
+      assert.deepEqual(
+        resources.map(({ configEntries }) => configEntries[0]?.configValue),
+        ['ERROR', '500'],
+      );
+    }));
+
   test('finds offsets by time, and resets those of groups', () =>
     withAdmin(async (admin, kafka) => {
       await fill(kafka, 't', 5);

@@ -17,14 +17,31 @@ import { Link } from './link.ts';
 
 const ids = [1, 2, 3];
 const slow = { latencyMsMin: 200, latencyMsMax: 200, bytesPerMs: 100_000 };
-const settings = {
+const authorizer = {
   'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
-  'super.users': 'User:ANONYMOUS',
 };
+const settings = { ...authorizer, 'super.users': 'User:ANONYMOUS' };
 const listener = { onRequest: () => undefined, onTimeout: () => undefined };
 
+/** The second change resets the config that the first has set. */
+async function setOneAfterTheOther(link: Link, topic: string): Promise<void> {
+  const resource = { type: ConfigResourceTypes.TOPIC, name: topic };
+  for (const name of ['retention.ms', 'segment.ms'])
+    await configsAdmin(link).alterConfigs({
+      resources: [{ ...resource, configEntries: [{ name, value: '123456' }] }],
+    });
+}
+
+async function setConfigs(link: Link, topic: string): Promise<string[] | undefined> {
+  const resources = [{ type: ConfigResourceTypes.TOPIC, name: topic }];
+  const described = await configsAdmin(link).describeConfigs({ resources, includeSynonyms: false });
+  return described.resources[0]?.configEntries
+    .filter(({ configValue }) => configValue === '123456')
+    .map(({ configName }) => configName);
+}
+
 async function changeAndRead(link: Link, topic: string): Promise<void> {
-  const admin = { ...topicsAdmin(link), ...configsAdmin(link), ...aclsAdmin(link) };
+  const admin = { ...topicsAdmin(link), ...aclsAdmin(link) };
   await admin.createTopics({ topics: [{ topic }], waitForLeaders: false });
   assert.deepEqual(await admin.listTopics(), [topic]);
 
@@ -32,19 +49,8 @@ async function changeAndRead(link: Link, topic: string): Promise<void> {
   const { topics } = await admin.fetchTopicMetadata({ topics: [topic] });
   assert.equal(topics[0]?.partitions.length, 2);
 
-  // The second change resets the config that the first has set.
-  const resource = { type: ConfigResourceTypes.TOPIC, name: topic };
-  for (const name of ['retention.ms', 'segment.ms'])
-    await admin.alterConfigs({
-      resources: [{ ...resource, configEntries: [{ name, value: '123456' }] }],
-    });
-  const described = await admin.describeConfigs({ resources: [resource], includeSynonyms: false });
-  assert.deepEqual(
-    described.resources[0]?.configEntries
-      .filter(({ configValue }) => configValue === '123456')
-      .map(({ configName }) => configName),
-    ['segment.ms'],
-  );
+  await setOneAfterTheOther(link, topic);
+  assert.deepEqual(await setConfigs(link, topic), ['segment.ms']);
 
   const acl = {
     resourceType: AclResourceTypes.TOPIC,
@@ -77,6 +83,36 @@ test('each call of the admin client sees what the calls before it have changed',
       await link.close();
     },
     { settings },
+  ));
+
+test('alterConfigs resets the other configs also for a user who may not describe the cluster', () =>
+  playWithCluster(
+    async ({ world, fabric }) => {
+      await using client = new Client(world, { bootstrapServers: CLUSTER_BOOTSTRAP });
+      const topics = Array.from({ length: 12 }, (_, index) => `t${index}`);
+      await client.admin().createTopics(topics.map((name) => ({ name })));
+      const user = { principal: 'User:ANONYMOUS', host: '*', patternType: 'literal' } as const;
+      const cluster = { ...user, resourceType: 'cluster', resourceName: 'kafka-cluster' } as const;
+      await client.admin().createAcls([
+        { ...cluster, operation: 'all', permission: 'allow' },
+        { ...cluster, operation: 'describe', permission: 'deny' },
+      ]);
+      await world.clock.sleep(1000);
+      assert.equal(await client.admin().waitForMetadata(), false);
+
+      const config = { brokers: CLUSTER_BOOTSTRAP.split(',') };
+      const link = new Link(world, config, { retry: {}, listener });
+      for (const [index, topic] of topics.entries()) {
+        fabric.healAll();
+        for (const other of ids) fabric.slow(`node${other}`, `node${(index % 3) + 1}`, slow);
+        await setOneAfterTheOther(link, topic);
+      }
+      fabric.healAll();
+      await world.clock.sleep(2000);
+      for (const topic of topics) assert.deepEqual(await setConfigs(link, topic), ['segment.ms']);
+      await link.close();
+    },
+    { settings: { ...authorizer, 'allow.everyone.if.no.acl.found': 'true' } },
   ));
 
 test('the wait for the metadata ends in time, and says so, if a broker does not answer', () =>

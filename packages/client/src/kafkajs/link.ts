@@ -125,7 +125,8 @@ export class Link {
   change<T>(task: (client: Client) => Promise<T>): Promise<T> {
     return this.ask(async (client) => {
       const result = await task(client);
-      await client.admin().waitForMetadata();
+      if (!(await client.admin().waitForMetadata()))
+        this.world.report.debug('cannot confirm that all brokers show the change');
       return result;
     });
   }
