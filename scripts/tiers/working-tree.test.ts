@@ -19,6 +19,8 @@ test('the product changes with its sources and libraries, and not with tests, pa
     'packages/log/src/log.test.ts': false,
     'packages/log/README.md': false,
     'scripts/tiers/proofs.tsv': false,
+    'scripts/bundle.ts': true,
+    'scripts/docs.ts': false,
     'interop/main.ts': false,
     'package-lock.json': true,
   };

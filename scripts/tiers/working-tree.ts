@@ -3,10 +3,17 @@ import { spawnSync } from 'node:child_process';
 import { root } from '../run.ts';
 import { refuse } from './command.ts';
 
+/** These make the bundle, the packages and the archive. */
+const buildScripts = [
+  ...['setup.mjs', 'prepare.mjs', 'bundle.ts', 'command-build.ts', 'sql-engine.ts'],
+  ...['ascii-only.ts', 'console-files.ts', 'direct-builtins.ts', 'entries.ts', 'notices.ts'],
+  ...['archive.ts', 'pack.ts', 'pack-client.ts', 'single-package.ts', 'stage-package.ts'],
+];
+
 /** What users run, as Git's pathspecs. Tests, pages and stored results change without it. */
 const product = [
   ...['packages', 'bin', 'config', 'deploy', 'monitoring', 'examples', 'Dockerfile'],
-  ...['package.json', 'package-lock.json'],
+  ...['package.json', 'package-lock.json', ...buildScripts.map((name) => `scripts/${name}`)],
   ...[':(exclude)*.test.ts', ':(exclude)*.md'],
 ];
 
