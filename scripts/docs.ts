@@ -49,6 +49,10 @@ const files: Readonly<Record<string, () => string | Promise<string>>> = {
     (await import('./docs/commands.ts')).withCommands(
       current('docs/reference/command-line.md') ?? '',
     ),
+  'docs/reference/interoperation.md': async () =>
+    (await import('./docs/apache-tests.ts')).withApacheTests(
+      current('docs/reference/interoperation.md') ?? '',
+    ),
   'docs/reference/record-types.md': async () =>
     (await import('./docs/record-types.ts')).recordTypesPage(),
   'docs/reference/kips.md': async () => (await import('./docs/kips.ts')).kipsPage(),
