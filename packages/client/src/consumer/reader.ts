@@ -90,9 +90,12 @@ export class Reader {
     this.#subscription = new Subscription(cluster);
     this.#wakeup = new Wakeup(cluster.world);
     const { assignment } = this;
-    const timeout = new MissingTimeout(cluster, assignment);
+    const timeout = new MissingTimeout(cluster, assignment, () => this.#wholeTopics.isSomeMissing);
     const events: PositionEvents = {
-      onChange: () => this.#wakeup.notify(),
+      onChange: () => {
+        timeout.update();
+        this.#wakeup.notify();
+      },
       onFailure: (error) => this.#fail(error),
       onMissing: (error) => {
         const end = timeout.check(error);

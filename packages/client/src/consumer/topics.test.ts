@@ -69,6 +69,31 @@ suite('a missing topic', () => {
         },
         { settings },
       ));
+
+    for (const isFirstCreated of [true, false]) {
+      const first = isFirstCreated ? 'that has appeared' : 'that is no longer wanted';
+      test(`gets the whole time, also after a wait for a topic ${first} (${how})`, () =>
+        playWithBroker(
+          async (context) => {
+            await using client = await clientWith(context, []);
+            await using consumer = client.consumer({ autoOffsetReset: 'earliest' });
+            const want = async (topics: readonly string[]): Promise<void> => {
+              if (how === 'subscribe') consumer.subscribe(topics);
+              else await consumer.assign(topics.map((topic) => ({ topic, partition: 0 })));
+              await consumer.poll({ timeoutMs: 15_000 });
+            };
+            await want(['first']);
+            if (isFirstCreated) await client.admin().createTopics([{ name: 'first' }]);
+            else await consumer.assign([]);
+            await consumer.poll({ timeoutMs: 60_000 });
+            await want(['second']);
+            await client.admin().createTopics([{ name: 'second' }]);
+            await write(client, 'second', ['a']);
+            assert.deepEqual(await read(consumer, 1), ['a']);
+          },
+          { settings },
+        ));
+    }
   }
 });
 
