@@ -1,5 +1,5 @@
 /** Runs parts from the queue, and reports: progress first, then the time, and the failures last. */
-import { mkdirSync } from 'node:fs';
+import { copyFileSync, mkdirSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { root } from '../run.ts';
 import { type Figure, readFigures, storedFiguresFile, writeFigures } from './figures.ts';
@@ -48,6 +48,8 @@ export async function runParts(parts: readonly Part[], options: RunOptions = {})
     const outcome = await runPart(part, { logFile: logFileOf(part), timeoutMs });
     if (isInterrupted) return console.log(`interrupted: ${part.name}`);
     outcomes.set(part, outcome);
+    // The next run overwrites the log, and a rare failure may not happen again.
+    if (outcome.type === 'failed') copyFileSync(logFileOf(part), `${logFileOf(part)}.failed`);
     const count = `[${outcomes.size}/${parts.length}]`.padStart(9);
     const verdict = outcome.type === 'failed' ? 'FAILED' : outcome.type;
     console.log(`${count} ${verdict.padEnd(7)} ${lineOf(part.name, outcome)}`);

@@ -8,8 +8,6 @@
  */
 import { type ChildProcess, spawn } from 'node:child_process';
 import { once } from 'node:events';
-import { copyFileSync, mkdtempSync } from 'node:fs';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
 import { setTimeout as delay } from 'node:timers/promises';
@@ -72,7 +70,6 @@ async function runDaily(score: Score, options: SuiteOptions): Promise<void> {
     checkRecords(cluster, applications),
   );
   for (const { restarts } of applications) for (const each of restarts) score.say(each);
-  if (score.failed > 0) score.say(`what the nodes said: ${keepLogs(cluster)}`);
 }
 
 /** Tells a consumer without its partitions from one that does not fetch, or waits for a transaction. */
@@ -94,15 +91,6 @@ async function describeReaders(
     })),
   ]);
   return JSON.stringify({ described, state });
-}
-
-/** The cluster's folder is deleted at the end, so the logs are copied after a failure. */
-function keepLogs({ nodes }: NodeCluster): string {
-  const folder = mkdtempSync(join(tmpdir(), 'odradek-daily-logs-'));
-  for (const [index, { logFile }] of nodes.entries()) {
-    copyFileSync(logFile, join(folder, `node-${index + 1}.log`));
-  }
-  return folder;
 }
 
 /** The command of each client, to which the arguments of `daily/daily.ts` are added. */

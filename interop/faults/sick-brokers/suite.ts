@@ -96,7 +96,7 @@ async function runScene(
   take: (message: Message) => void,
 ): Promise<void> {
   const { part } = order;
-  // All its files are below this folder, so they are deleted even if it is killed.
+  // All its files stay below this folder, so that this process deletes them or saves the logs.
   const folder = temporaryFolder(part.type === 'load' ? 'load' : part.name);
   const logFile = join(folder, 'scene.log');
   const [ip, ...args] = network.launcher(CLIENTS);
@@ -104,7 +104,7 @@ async function runScene(
   const argument = JSON.stringify({ ...order, network: network.name } satisfies Order);
   const child = startDialogue(
     ip,
-    [...args, 'env', `TMPDIR=${folder}`, ...program, argument],
+    [...args, 'env', `TMPDIR=${folder}`, 'KEEP_INTEROP=1', ...program, argument],
     logFile,
   );
   assert.ok(child.stdout);

@@ -9,6 +9,7 @@ import { homedir, tmpdir, userInfo } from 'node:os';
 import { join } from 'node:path';
 import { NodeDisk } from '@odradek/world/node';
 import { eventually } from '@odradek/world/testing';
+import { keepLogs } from './kept-logs.ts';
 
 /** `scripts/tiers` knows by this line that the time of a run includes a download or a build. */
 const FILLING = 'filling the cache (once):';
@@ -79,7 +80,9 @@ export function temporaryFolder(name: string): string {
 }
 
 const temporary: Set<string> = new Set<string>();
-process.on('exit', () => {
+process.on('exit', (code) => {
   if (process.env['KEEP_INTEROP'] !== undefined) return;
+  const logs = code === 1 ? keepLogs(temporary) : undefined;
+  if (logs !== undefined) console.error(`The logs of this run are in ${logs}.`);
   for (const folder of temporary) rmSync(folder, { recursive: true, force: true, maxRetries: 3 });
 });
