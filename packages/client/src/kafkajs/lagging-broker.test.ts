@@ -32,7 +32,7 @@ async function setOneAfterTheOther(link: Link, topic: string): Promise<void> {
     });
 }
 
-async function setConfigs(link: Link, topic: string): Promise<string[] | undefined> {
+async function changedConfigs(link: Link, topic: string): Promise<string[] | undefined> {
   const resources = [{ type: ConfigResourceTypes.TOPIC, name: topic }];
   const described = await configsAdmin(link).describeConfigs({ resources, includeSynonyms: false });
   return described.resources[0]?.configEntries
@@ -50,7 +50,7 @@ async function changeAndRead(link: Link, topic: string): Promise<void> {
   assert.equal(topics[0]?.partitions.length, 2);
 
   await setOneAfterTheOther(link, topic);
-  assert.deepEqual(await setConfigs(link, topic), ['segment.ms']);
+  assert.deepEqual(await changedConfigs(link, topic), ['segment.ms']);
 
   const acl = {
     resourceType: AclResourceTypes.TOPIC,
@@ -93,12 +93,12 @@ test('alterConfigs resets the other configs also for a user who may not describe
       await client.admin().createTopics(topics.map((name) => ({ name })));
       const user = { principal: 'User:ANONYMOUS', host: '*', patternType: 'literal' } as const;
       const cluster = { ...user, resourceType: 'cluster', resourceName: 'kafka-cluster' } as const;
-      await client.admin().createAcls([
-        { ...cluster, operation: 'all', permission: 'allow' },
-        { ...cluster, operation: 'describe', permission: 'deny' },
-      ]);
-      await world.clock.sleep(1000);
-      assert.equal(await client.admin().waitForMetadata(), false);
+      const denial = { ...cluster, operation: 'describe', permission: 'deny' } as const;
+      await client
+        .admin()
+        .createAcls([{ ...cluster, operation: 'all', permission: 'allow' }, denial]);
+      // The wait returns false once the denial is in effect.
+      while (await client.admin().waitForMetadata());
 
       const config = { brokers: CLUSTER_BOOTSTRAP.split(',') };
       const link = new Link(world, config, { retry: {}, listener });
@@ -108,8 +108,10 @@ test('alterConfigs resets the other configs also for a user who may not describe
         await setOneAfterTheOther(link, topic);
       }
       fabric.healAll();
-      await world.clock.sleep(2000);
-      for (const topic of topics) assert.deepEqual(await setConfigs(link, topic), ['segment.ms']);
+      await client.admin().deleteAcls([denial]);
+      while (!(await client.admin().waitForMetadata()));
+      for (const topic of topics)
+        assert.deepEqual(await changedConfigs(link, topic), ['segment.ms']);
       await link.close();
     },
     { settings: { ...authorizer, 'allow.everyone.if.no.acl.found': 'true' } },
