@@ -3,6 +3,7 @@ import assert from 'node:assert/strict';
 import test from 'node:test';
 import { alterConfigs, incrementalAlterConfigs } from '@odradek/wire/definitions';
 import { errorCode } from '@odradek/wire/errors';
+import { Client } from '../client.ts';
 import { Cluster } from '../cluster/cluster.ts';
 import { clientSettings } from '../cluster/options.ts';
 import { CLUSTER_BOOTSTRAP, playWithCluster } from '../testing/simulated-broker.ts';
@@ -40,3 +41,28 @@ for (const [title, api] of Object.entries({ alterConfigs, incrementalAlterConfig
       cluster.close();
     }));
 }
+
+test('replaceConfigs resets the configs that it does not name, unless it only validates', () =>
+  playWithCluster(async ({ world }) => {
+    await using client = new Client(world, { bootstrapServers: CLUSTER_BOOTSTRAP });
+    const admin = client.admin();
+    const topic = { type: 'topic', name: 't' } as const;
+    const ownConfigs = async (): Promise<Record<string, unknown>> => {
+      // Simulated time, for the change to reach all brokers.
+      await world.clock.sleep(1000);
+      const [described] = await admin.describeConfigs([topic]);
+      const own = described?.entries.filter(({ source }) => source === 'DYNAMIC_TOPIC_CONFIG');
+      return Object.fromEntries(own?.map((entry) => [entry.name, entry.value]) ?? []);
+    };
+    const before = { 'cleanup.policy': 'compact', [name]: '1000' };
+    await admin.createTopics([{ name: 't', configs: before }]);
+    const withValue = (value: string) => [{ ...topic, configs: [{ name, value }] }];
+
+    await admin.replaceConfigs(withValue('2000'), { validateOnly: true });
+    for (const validateOnly of [true, false])
+      await assert.rejects(admin.replaceConfigs(withValue('soon'), { validateOnly }), /soon/);
+    assert.deepEqual(await ownConfigs(), before);
+
+    await admin.replaceConfigs(withValue('2000'));
+    assert.deepEqual(await ownConfigs(), { [name]: '2000' });
+  }));
