@@ -4,7 +4,8 @@ import { mkdirSync, mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import test from 'node:test';
-import { productCommit } from './working-tree.ts';
+import { importsOf } from '../check-layers.ts';
+import { buildScripts, productCommit } from './working-tree.ts';
 
 test('the product changes with its sources and libraries, and not with tests, pages or results', () => {
   using folder = mkdtempDisposableSync(join(tmpdir(), 'odradek-product-'));
@@ -35,4 +36,14 @@ test('the product changes with its sources and libraries, and not with tests, pa
     if (changesProduct) expected = git('rev-parse', '--short=8', 'HEAD');
     assert.equal(productCommit(folder.path), expected, file);
   }
+});
+
+test('each script that a build script imports counts as product too', () => {
+  const files = buildScripts.map((name) => `scripts/${name}`);
+  const imports = files.flatMap(importsOf).filter(({ to }) => to.startsWith('scripts/'));
+  assert.ok(imports.length > 0);
+  assert.deepEqual(
+    imports.filter(({ to }) => !files.includes(to)),
+    [],
+  );
 });

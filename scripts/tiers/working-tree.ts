@@ -4,8 +4,8 @@ import { root } from '../run.ts';
 import { refuse } from './command.ts';
 
 /** These make the bundle, the packages and the archive. */
-const buildScripts = [
-  ...['setup.mjs', 'prepare.mjs', 'bundle.ts', 'command-build.ts', 'sql-engine.ts'],
+export const buildScripts: readonly string[] = [
+  ...['setup.mjs', 'prepare.mjs', 'run.ts', 'bundle.ts', 'command-build.ts', 'sql-engine.ts'],
   ...['ascii-only.ts', 'console-files.ts', 'direct-builtins.ts', 'entries.ts', 'notices.ts'],
   ...['archive.ts', 'pack.ts', 'pack-client.ts', 'single-package.ts', 'stage-package.ts'],
 ];
