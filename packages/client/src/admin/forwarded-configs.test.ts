@@ -18,7 +18,7 @@ for (const [title, api] of Object.entries({ alterConfigs, incrementalAlterConfig
       const cluster = new Cluster(world, clientSettings({ bootstrapServers: CLUSTER_BOOTSTRAP }));
       const admin = new Admin(world, cluster);
       await admin.createTopics([{ name: 't' }]);
-      await world.clock.sleep(1000);
+      assert.ok(await admin.waitForMetadata());
       await cluster.metadata.refresh();
       for (const id of [1, 2, 3]) {
         const resources = ['missing', 't'].map((resourceName) => ({
@@ -31,8 +31,7 @@ for (const [title, api] of Object.entries({ alterConfigs, incrementalAlterConfig
           responses.map((each) => each.errorCode),
           [errorCode.UNKNOWN_TOPIC_OR_PARTITION, errorCode.NONE],
         );
-        // Simulated time, for the change to reach all brokers.
-        await world.clock.sleep(1000);
+        assert.ok(await admin.waitForMetadata());
         const [topic] = await admin.describeConfigs([{ type: 'topic', name: 't' }], {
           keys: [name],
         });
@@ -48,8 +47,7 @@ test('replaceConfigs resets the configs that it does not name, unless it only va
     const admin = client.admin();
     const topic = { type: 'topic', name: 't' } as const;
     const ownConfigs = async (): Promise<Record<string, unknown>> => {
-      // Simulated time, for the change to reach all brokers.
-      await world.clock.sleep(1000);
+      assert.ok(await admin.waitForMetadata());
       const [described] = await admin.describeConfigs([topic]);
       const own = described?.entries.filter(({ source }) => source === 'DYNAMIC_TOPIC_CONFIG');
       return Object.fromEntries(own?.map((entry) => [entry.name, entry.value]) ?? []);
