@@ -23,6 +23,8 @@ export interface Suite {
   readonly ciParts?: readonly string[];
   /** Does more with `--all`, as in `npm run proofs`. */
   readonly hasLongRun?: boolean;
+  /** Divides a long run of seeds into several proofs, so that an interruption loses only one of them. */
+  readonly proofSeeds?: { readonly count: number; readonly countPerProof: number };
   run(score: Score, options: SuiteOptions): Promise<void>;
 }
 

@@ -18,6 +18,7 @@ export const records: Suite = {
     'SQL, views, Iceberg, the JDBC and S3 sinks, the gateway, the console and the command line agree with a model, through seeded changes of schemas and a restart',
   inputs: ['packages/cli'],
   hasLongRun: true,
+  proofSeeds: { count: LONG_SEED_COUNT, countPerProof: 8 * SEEDS_AT_ONCE },
   run: (score, options) =>
     runParts(score, options.only, { histories: () => checkHistories(score, options) }),
 };
