@@ -28,11 +28,13 @@ const TIMEOUT_MS_DEFAULT = 120_000;
 const KEPT_CHARACTERS_MAX = 16 * 1024 * 1024;
 const running: Set<ChildProcess> = new Set<ChildProcess>();
 
-process.on('exit', () => {
+// Comes before the deletion of folders, which may take so long that this process is killed meanwhile.
+process.prependListener('exit', () => {
   for (const child of running) killGroup(child, 'SIGKILL');
 });
 for (const signal of ['SIGINT', 'SIGTERM'] as const) {
-  process.once(signal, () => process.exit(signal === 'SIGINT' ? 130 : 143));
+  // The listener stays, since a second signal would otherwise end the process during its clean-up.
+  process.on(signal, () => process.exit(signal === 'SIGINT' ? 130 : 143));
 }
 
 /** Runs a program to its end. Never rejects: a program that cannot be started has status 127. */
