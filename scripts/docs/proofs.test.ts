@@ -22,3 +22,13 @@ test('only a proof that has run whole counts as passed', () => {
     '- `simulation/c` failed, at commit `abc`.',
   ]);
 });
+
+test('results of different product code are counted apart, the newest first', () => {
+  const results = new Map([
+    ['simulation/a', { ...resultOf('passed'), product: 'old', date: '2027-01-01' }],
+    ['simulation/b', { ...resultOf('passed'), product: 'old', date: '2027-01-02' }],
+    ['simulation/c', resultOf('passed')],
+  ]);
+  const [, , row = ''] = proofLines([...results.keys()], results);
+  assert.match(row, /\| 3 passed \| 1 on `def`, 2 on `old` \|$/);
+});

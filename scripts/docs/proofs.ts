@@ -1,7 +1,12 @@
 /** The table in `docs/reference/testing.md`: what the proofs test, against what, and their stored results. */
 import assert from 'node:assert/strict';
 import { suiteFolders } from '../../interop/suites.ts';
-import { type ProofResults, readResults, storedResultsFile } from '../tiers/proof-results.ts';
+import {
+  type ProofResult,
+  type ProofResults,
+  readResults,
+  storedResultsFile,
+} from '../tiers/proof-results.ts';
 import { FIRST_PROOF_SEED, proofParts } from '../tiers/tiers.ts';
 
 const GENERATED = /(<!-- proofs: made by `npm run docs` -->\n)[^]*?(<!-- end -->)/;
@@ -94,8 +99,16 @@ function cellsOf(names: readonly string[], results: ProofResults): string {
     [names.length - stored.length, 'without a stored result'],
   ] as const;
   const shown = counts.filter(([count]) => count > 0).map((pair) => pair.join(' '));
-  const commits = new Set(stored.map(({ product }) => `\`${product}\``));
-  return `${shown.join(', ')} | ${[...commits].join(', ')}`;
+  return `${shown.join(', ')} | ${productCodeOf(stored)}`;
+}
+
+/** Without the counts, one new result would make a row of old results look up to date. */
+function productCodeOf(results: readonly ProofResult[]): string {
+  const newestFirst = results.toSorted((a, b) => b.date.localeCompare(a.date));
+  const byCommit = Map.groupBy(newestFirst, ({ product }) => `\`${product}\``);
+  return Array.from(byCommit, ([commit, own]) =>
+    byCommit.size === 1 ? commit : `${own.length} on ${commit}`,
+  ).join(', ');
 }
 
 function areaOf(name: string): string {
