@@ -37,6 +37,9 @@ test(`${caseCount} random views equal their queries`, async (t) => {
       t.diagnostic(`ODRADEK_SEED=${seed}: ${JSON.stringify(query.options)}\n${query.text}`);
       throw error;
     }
+    // A diagnostic would appear only at the end of the test, which takes half an hour as a proof.
+    const doneCount = seed - firstSeed + 1;
+    if (doneCount % 100 === 0) console.log(`${doneCount} of ${caseCount} views`);
   }
   t.diagnostic(JSON.stringify(counts));
   // The cases must not become trivial unnoticed.
