@@ -23,12 +23,12 @@ test('only a proof that has run whole counts as passed', () => {
   ]);
 });
 
-test('results of different product code are counted apart, the newest first', () => {
+test('results of the latest product code are counted apart from all others', () => {
   const results = new Map([
-    ['simulation/a', { ...resultOf('passed'), product: 'old', date: '2027-01-01' }],
+    ['simulation/a', { ...resultOf('passed'), product: 'older', date: '2027-01-01' }],
     ['simulation/b', { ...resultOf('passed'), product: 'old', date: '2027-01-02' }],
     ['simulation/c', resultOf('passed')],
   ]);
   const [, , row = ''] = proofLines([...results.keys()], results);
-  assert.match(row, /\| 3 passed \| 1 on `def`, 2 on `old` \|$/);
+  assert.match(row, /\| 3 passed \| 1 on `def`, 2 on other commits \|$/);
 });

@@ -104,11 +104,12 @@ function cellsOf(names: readonly string[], results: ProofResults): string {
 
 /** Without the counts, one new result would make a row of old results look up to date. */
 function productCodeOf(results: readonly ProofResult[]): string {
-  const newestFirst = results.toSorted((a, b) => b.date.localeCompare(a.date));
-  const byCommit = Map.groupBy(newestFirst, ({ product }) => `\`${product}\``);
-  return Array.from(byCommit, ([commit, own]) =>
-    byCommit.size === 1 ? commit : `${own.length} on ${commit}`,
-  ).join(', ');
+  const [latest] = results.toSorted((a, b) => b.date.localeCompare(a.date));
+  if (latest === undefined) return '';
+  const commit = `\`${latest.product}\``;
+  const otherCount = results.filter(({ product }) => product !== latest.product).length;
+  if (otherCount === 0) return commit;
+  return `${results.length - otherCount} on ${commit}, ${otherCount} on other commits`;
 }
 
 function areaOf(name: string): string {
