@@ -11,6 +11,8 @@ export interface Origin {
   readonly machine: { readonly cpu: string; readonly cores: number; readonly memoryGb: number };
   readonly platform: string;
   readonly apacheVersion: string;
+  /** The release of Java that runs Apache Kafka and the other peers, such as `25`. */
+  readonly java: string;
 }
 
 const PRODUCT_PATHS = [':/packages', ':/bin', ':/package-lock.json'];
@@ -28,6 +30,7 @@ export function currentOrigin(): Origin {
     },
     platform: platform(),
     apacheVersion: APACHE_VERSION,
+    java: javaRelease(),
   };
 }
 
@@ -40,6 +43,11 @@ export function continuesRun(origin: Origin): boolean {
 /** Whether the measured code in the working tree is that of a commit. */
 export function hasProductOf(commit: string): boolean {
   return git('diff', '--quiet', commit, '--', ...PRODUCT_PATHS).status === 0;
+}
+
+function javaRelease(): string {
+  const { stdout } = spawnSync('java', ['--version'], { encoding: 'utf8' });
+  return /^\S+ (\d+)/.exec(stdout ?? '')?.[1] ?? 'unknown';
 }
 
 function git(...args: readonly string[]): SpawnSyncReturns<string> {

@@ -24,5 +24,6 @@ test('a run goes on at a later time, but not with other code or on another machi
   const origin = { ...currentOrigin(), at: '2000-01-01T00:00:00Z' };
   assert.equal(continuesRun(origin), hasProductOf('HEAD'));
   assert.ok(!continuesRun({ ...origin, commit: 'ffe6ecd' }));
+  assert.ok(!continuesRun({ ...origin, java: '17' }));
   assert.ok(!continuesRun({ ...origin, machine: { ...origin.machine, cpu: 'other' } }));
 });
