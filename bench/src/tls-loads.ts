@@ -11,7 +11,7 @@ import {
   runOrThrow,
   startNode,
 } from '@odradek/interop';
-import { type BenchRun, inTurns, type Section } from './measuring/bench-run.ts';
+import { type BenchRun, inTurns, type Section, survivesPauses } from './measuring/bench-run.ts';
 import { writtenBytes } from './measuring/load-generator.ts';
 import { cpuSeconds } from './measuring/process-cost.ts';
 import { steadyMachine } from './measuring/steady-machine.ts';
@@ -51,7 +51,7 @@ async function runTlsLoads(run: BenchRun): Promise<void> {
   for (const kind of run.kinds) {
     const port = await freePort();
     const plain = { port: await freePort(), controllerPort: await freePort() };
-    const properties = securedProperties(plain, port, store);
+    const properties = { ...securedProperties(plain, port, store), ...survivesPauses(kind) };
     const node = nodes.use(await startNode({ kind, ports: plain, properties }));
     await createTopics(node.bootstrap, ['tls']);
     ports.set(node, port);

@@ -1,7 +1,7 @@
 /** The parameters and results of a section. */
 import { setTimeout as delay } from 'node:timers/promises';
 import { Client } from '@odradek/client';
-import { type BrokerNode, type NodeKind, startNode } from '@odradek/interop';
+import { type BrokerNode, type NodeKind, type Properties, startNode } from '@odradek/interop';
 import type { Measurements } from './measurements.ts';
 
 export interface BenchRun {
@@ -38,10 +38,19 @@ interface StartedNodes extends AsyncDisposable {
   readonly nodes: readonly BrokerNode[];
 }
 
+/**
+ * Settings for a node that `inTurns` pauses. With its default session, Apache Kafka would fence
+ * itself shortly after each pause, and refuse the first requests of the next round.
+ */
+export function survivesPauses(kind: NodeKind): Properties {
+  return kind === 'apache' ? { 'broker.session.timeout.ms': '3600000' } : {};
+}
+
 export async function startNodes({ kinds }: BenchRun): Promise<StartedNodes> {
   await using started = new AsyncDisposableStack();
   const nodes: BrokerNode[] = [];
-  for (const kind of kinds) nodes.push(started.use(await startNode({ kind })));
+  for (const kind of kinds)
+    nodes.push(started.use(await startNode({ kind, properties: survivesPauses(kind) })));
   const kept = started.move();
   return { nodes, [Symbol.asyncDispose]: () => kept.disposeAsync() };
 }
