@@ -3,6 +3,7 @@ import { type SpawnSyncReturns, spawnSync } from 'node:child_process';
 import { cpus, platform, totalmem } from 'node:os';
 import { isDeepStrictEqual } from 'node:util';
 import { APACHE_VERSION } from '@odradek/interop';
+import { peerVersions } from './peers.ts';
 
 export interface Origin {
   readonly at: string;
@@ -13,6 +14,8 @@ export interface Origin {
   readonly apacheVersion: string;
   /** The release of Java that runs Apache Kafka and the other peers, such as `25`. */
   readonly java: string;
+  /** The version of each further program that is compared with Odradek, or that sends the load. */
+  readonly peers: Readonly<Record<string, string>>;
 }
 
 const PRODUCT_PATHS = [':/packages', ':/bin', ':/package-lock.json'];
@@ -31,6 +34,7 @@ export function currentOrigin(): Origin {
     platform: platform(),
     apacheVersion: APACHE_VERSION,
     java: javaRelease(),
+    peers: peerVersions(),
   };
 }
 

@@ -25,5 +25,6 @@ test('a run goes on at a later time, but not with other code or on another machi
   assert.equal(continuesRun(origin), hasProductOf('HEAD'));
   assert.ok(!continuesRun({ ...origin, commit: 'ffe6ecd' }));
   assert.ok(!continuesRun({ ...origin, java: '17' }));
+  assert.ok(!continuesRun({ ...origin, peers: { ...origin.peers, KafkaJS: '1.0.0' } }));
   assert.ok(!continuesRun({ ...origin, machine: { ...origin.machine, cpu: 'other' } }));
 });
