@@ -17,7 +17,7 @@ import {
   startNode,
 } from '@odradek/interop';
 import { aclMix } from './acl-mix.ts';
-import { type BenchRun, inTurns, type Section } from './measuring/bench-run.ts';
+import { type BenchRun, inTurns, type Section, survivesPauses } from './measuring/bench-run.ts';
 import { type Load, measureLoad } from './measuring/load-generator.ts';
 import { median } from './measuring/measurements.ts';
 import { quickFolder } from './measuring/quick-folder.ts';
@@ -42,7 +42,11 @@ async function runAclLoads(run: BenchRun): Promise<void> {
   if (!program.ok) return run.skip('loads with an authorizer', program.missing);
   for (const kind of run.kinds) {
     using folder = quickFolder();
-    await using open = await startNode({ kind, folder: join(folder.path, 'open') });
+    await using open = await startNode({
+      kind,
+      folder: join(folder.path, 'open'),
+      properties: survivesPauses(kind),
+    });
     await using guarded = await startGuarded(kind, join(folder.path, 'guarded'));
     for (const node of [open, guarded]) {
       await createTopics(node.bootstrap, ['perf1']);
@@ -117,7 +121,12 @@ async function startGuarded(kind: NodeKind, folder: string): Promise<BrokerNode>
     'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
     'super.users': 'User:admin',
   };
-  const node = await startNode({ kind, folder, ports, properties });
+  const node = await startNode({
+    kind,
+    folder,
+    ports,
+    properties: { ...properties, ...survivesPauses(kind) },
+  });
   await using client = new Client({
     bootstrapServers: `127.0.0.1:${adminPort}`,
     sasl: { mechanism: 'PLAIN', username: 'admin', password: 'secret' },
