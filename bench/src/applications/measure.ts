@@ -8,7 +8,7 @@ import type { Case, Measurement } from './plan.ts';
 import type { StoredStep } from './stored-run.ts';
 import type { Trial } from './trial.ts';
 
-type TakeStep = (trial: Trial, rate: number) => Promise<StepResult | undefined>;
+type TakeStep = (trial: Trial, rate: number, search?: number) => Promise<StepResult | undefined>;
 type Units = readonly (readonly [field: keyof StepResult, unit: string])[];
 
 const GRACE_SECONDS = { fixed: 20, counts: 20, sustained: 10 };
@@ -35,7 +35,7 @@ export async function measure(
   for (const measurement of one.measurements) {
     const seconds = measurement === 'sustained' ? SECONDS.sustained : roundSeconds(load);
     const times = { seconds: seconds / run.divisor, graceSeconds: GRACE_SECONDS[measurement] };
-    const take: TakeStep = async (trial, rate) => {
+    const take: TakeStep = async (trial, rate, search) => {
       const idlePids = trials.flatMap((other) => (other === trial ? [] : other.pids));
       if (idlePids.length > 0) await whenQuiet(idlePids, SECONDS.quiet / run.divisor);
       const step = { ...times, rate, idlePids };
@@ -44,12 +44,12 @@ export async function measure(
         : trial.step(step));
       const kind = trial.subject;
       run.say(`${kind.padEnd(8)} ${nameOf(one)}: ${rate}/s, ${describe(measurement, result)}`);
-      steps.push({ load: load.name, client, size, kind, measurement, rate, result });
+      steps.push({ load: load.name, client, size, kind, measurement, search, rate, result });
       return result;
     };
     if (measurement === 'sustained') {
-      for (const trial of trials.filter(({ subject }) => subject !== 'floor'))
-        await atRisingRates(run, one, trial, take);
+      const brokers = trials.filter(({ subject }) => subject !== 'floor');
+      await atRisingRates(run, one, brokers, take);
     } else await atFixedRate(run, one, trials, { take, measurement });
   }
   return steps;
@@ -80,18 +80,30 @@ async function atFixedRate(
   }
 }
 
+async function atRisingRates(
+  run: BenchRun,
+  one: Case,
+  trials: readonly Trial[],
+  take: TakeStep,
+): Promise<void> {
+  const quantity = { name: nameOf(one), unit: 'k records/s held', better: 'higher' } as const;
+  for (let search = 1; search <= run.rounds; search++) {
+    for (const trial of trials) {
+      const holds = async (rate: number): Promise<boolean> =>
+        isHeld(await take(trial, rate, search));
+      run.measured.add(trial.subject, quantity, (await highestRate(one.load.rate, holds)) / 1000);
+    }
+  }
+}
+
 /**
  * Doubles the rate up to the first miss, and goes on in smaller steps from the last one that held. Ends
  * after two misses in a row, since one pause of the machine can spoil a step.
  */
-async function atRisingRates(
-  run: BenchRun,
-  one: Case,
-  trial: Trial,
-  take: TakeStep,
-): Promise<void> {
-  const holds = async (rate: number): Promise<boolean> => isHeld(await take(trial, rate));
-  const first = one.load.rate;
+async function highestRate(
+  first: number,
+  holds: (rate: number) => Promise<boolean>,
+): Promise<number> {
   let held = 0;
   for (let rate = first; await holds(rate); rate *= 2) held = rate;
   const next = (rate: number): number => Math.round(rate * RATE_FACTOR);
@@ -103,8 +115,7 @@ async function atRisingRates(
     const rate = Math.round(first / RATE_FACTOR ** steps);
     if (await holds(rate)) held = rate;
   }
-  const quantity = { name: nameOf(one), unit: 'k records/s held', better: 'higher' } as const;
-  run.measured.add(trial.subject, quantity, held / 1000);
+  return held;
 }
 
 /** After its turn, Java goes on compiling, which would take a core from the next server's round. */

@@ -11,6 +11,8 @@ export interface StoredStep {
   readonly size: string;
   readonly kind: Subject;
   readonly measurement: Measurement;
+  /** The search for the highest rate to which the step belongs, from 1. */
+  readonly search?: number | undefined;
   readonly rate: number;
   /** Absent if the records were late. */
   readonly result?: StepResult | undefined;

@@ -13,15 +13,16 @@ const WARM_UP_COUNT = 5 * PER_SECOND;
 export async function latencies(
   client: Client,
   sql: SqlClient,
-  seconds: number,
+  { seconds, round }: { readonly seconds: number; readonly round: number },
 ): Promise<Float64Array> {
-  await client.admin().createTopics([{ name: 'ticks', partitions: 2 }]);
-  await sql.query('CREATE TABLE ticks (k INTEGER)');
+  const [topic, view] = [`ticks_${round}`, `tick_counts_${round}`];
+  await client.admin().createTopics([{ name: topic, partitions: 2 }]);
+  await sql.query(`CREATE TABLE ${topic} (k INTEGER)`);
   await sql.query(
-    'CREATE MATERIALIZED VIEW tick_counts AS SELECT k, count(*) AS n FROM ticks GROUP BY k',
+    `CREATE MATERIALIZED VIEW ${view} AS SELECT k, count(*) AS n FROM ${topic} GROUP BY k`,
   );
   await eventually(async () =>
-    assert.equal((await sql.views()).find(({ name }) => name === 'tick_counts')?.state, 'running'),
+    assert.equal((await sql.views()).find(({ name }) => name === view)?.state, 'running'),
   );
   const total = WARM_UP_COUNT + seconds * PER_SECOND;
   const sentMs = new Float64Array(total);
@@ -29,8 +30,8 @@ export async function latencies(
   const counts = new Float64Array(KEY_COUNT);
   let sending: Promise<void> | undefined;
   let seenCount = 0;
-  for await (const changes of sql.subscribe('SUBSCRIBE tick_counts')) {
-    sending ??= send(client, sentMs);
+  for await (const changes of sql.subscribe(`SUBSCRIBE ${view}`)) {
+    sending ??= send(client, topic, sentMs);
     const nowMs = performance.now();
     for (const { diff, row } of changes) {
       const [k, n] = [Number(row['k']), Number(row['n'])];
@@ -49,12 +50,12 @@ export async function latencies(
   }
   await sending;
   assert.deepEqual(new Set(counts), new Set([total / KEY_COUNT]));
-  await sql.query('DROP MATERIALIZED VIEW tick_counts');
+  await sql.query(`DROP MATERIALIZED VIEW ${view}`);
   return takenMs.subarray(WARM_UP_COUNT).sort();
 }
 
 /** A record counts from when it is due, so a producer that falls behind hides nothing. */
-async function send(client: Client, sentMs: Float64Array): Promise<void> {
+async function send(client: Client, topic: string, sentMs: Float64Array): Promise<void> {
   await using producer = client.producer();
   const startMs = performance.now();
   for (let index = 0; index < sentMs.length; index++) {
@@ -62,6 +63,6 @@ async function send(client: Client, sentMs: Float64Array): Promise<void> {
     while (performance.now() < dueMs) await sleep(1);
     sentMs[index] = dueMs;
     const k = index % KEY_COUNT;
-    await producer.enqueue({ topic: 'ticks', key: `${k}`, value: `{"k":${k}}` });
+    await producer.enqueue({ topic, key: `${k}`, value: `{"k":${k}}` });
   }
 }

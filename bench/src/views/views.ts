@@ -47,11 +47,14 @@ export const views: Section = {
 };
 
 async function latency({ run, client, sql }: Stage): Promise<void> {
-  const sorted = await latencies(client, sql, Math.ceil(LATENCY_SECONDS / run.divisor));
-  for (const percent of [50, 99]) {
-    const name = `a change reaches its subscriber, p${percent}`;
-    const ms = sorted[Math.floor((sorted.length * percent) / 100)] ?? Number.NaN;
-    run.measured.add('odradek', { name, unit: 'ms', better: 'lower' }, ms);
+  const seconds = Math.ceil(LATENCY_SECONDS / run.divisor);
+  for (let round = 1; round <= run.rounds; round++) {
+    const sorted = await latencies(client, sql, { seconds, round });
+    for (const percent of [50, 99]) {
+      const name = `a change reaches its subscriber, p${percent}`;
+      const ms = sorted[Math.floor((sorted.length * percent) / 100)] ?? Number.NaN;
+      run.measured.add('odradek', { name, unit: 'ms', better: 'lower' }, ms);
+    }
   }
 }
 
@@ -80,8 +83,8 @@ async function nexmark(
   await client.admin().createTopics([{ name: 'nothing' }]);
   await sql.query('CREATE STREAM keeps_worker AS SELECT _offset AS n FROM nothing');
 
-  const both = async (query: NexmarkQuery, prefix: string) => {
-    const name = prefix + query.name;
+  const both = async (query: NexmarkQuery, prefix: string, round: number) => {
+    const name = `${prefix}${query.name}_${round}`;
     const ours = await own.run(query, prefix, name);
     const rowCount = await own.check(query, prefix, name);
     await own.drop(query, name);
@@ -93,22 +96,25 @@ async function nexmark(
     await client.admin().deleteTopics([topic]);
     return { ours, theirs };
   };
-  for (const query of nexmarkQueries) if (WARM_UP.includes(query.name)) await both(query, 'few_');
+  for (const query of nexmarkQueries)
+    if (WARM_UP.includes(query.name)) await both(query, 'few_', 1);
   const ratios: number[] = [];
-  for (const query of queries) {
-    const { ours, theirs } = await both(query, 'all_events_');
-    const note = (engine: string, seconds: number) =>
-      run.measured.add(
-        'odradek',
-        { name: `Nexmark ${query.name}: ${engine}`, unit: 'events/CPU s', better: 'higher' },
-        count / seconds,
+  for (let round = 1; round <= run.rounds; round++) {
+    for (const query of queries) {
+      const { ours, theirs } = await both(query, 'all_events_', round);
+      const note = (engine: string, seconds: number) =>
+        run.measured.add(
+          'odradek',
+          { name: `Nexmark ${query.name}: ${engine}`, unit: 'events/CPU s', better: 'higher' },
+          count / seconds,
+        );
+      note('view', ours);
+      if (theirs !== undefined) note('Flink SQL', theirs);
+      if (theirs !== undefined) ratios.push(theirs / ours);
+      run.say(
+        `${query.name}: ${ours.toFixed(1)} s of CPU${theirs ? `, Flink SQL ${theirs.toFixed(1)} s` : ''}`,
       );
-    note('view', ours);
-    if (theirs !== undefined) note('Flink SQL', theirs);
-    if (theirs !== undefined) ratios.push(theirs / ours);
-    run.say(
-      `${query.name}: ${ours.toFixed(1)} s of CPU${theirs ? `, Flink SQL ${theirs.toFixed(1)} s` : ''}`,
-    );
+    }
   }
   if (ratios.length === 0) return;
   const mean = Math.exp(ratios.reduce((sum, each) => sum + Math.log(each), 0) / ratios.length);

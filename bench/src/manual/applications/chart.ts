@@ -3,8 +3,9 @@ import type { NodeKind } from '@odradek/interop';
 import { applicationLoads } from '../../applications/loads.ts';
 import { P99_MS_MAX } from '../../applications/method.ts';
 import type { StoredRun, StoredStep } from '../../applications/stored-run.ts';
-import { KIND_NAMES, KINDS, stepsOf } from './figures.ts';
+import { KIND_NAMES, KINDS, middleSearch, stepsOf } from './figures.ts';
 
+const SEARCHES = { measurement: 'sustained', client: 'franz-go', size: 'one-node' } as const;
 const COLUMNS = 3;
 const PANEL = { width: 290, height: 170 };
 /** The plot within a panel. */
@@ -20,8 +21,8 @@ const STROKES: Readonly<Record<NodeKind, string>> = {
 
 export function latencyChart(run: StoredRun): string {
   const panels = applicationLoads
-    .map(({ name }) =>
-      stepsOf(run, { load: name, measurement: 'sustained', client: 'franz-go', size: 'one-node' }),
+    .map(({ name: load }) =>
+      KINDS.flatMap((kind) => middleSearch(stepsOf(run, { ...SEARCHES, load, kind }))),
     )
     .filter((steps) => steps.length > 0)
     .map((steps, index) => {

@@ -35,13 +35,29 @@ export function spreadOf(
   return spreadOfValues(values);
 }
 
-/** 0 if no step was held. */
-export function heldRate(steps: readonly StoredStep[]): number {
+/** The highest rates that the searches of one broker have found. */
+export function heldSpread(steps: readonly StoredStep[]): Spread {
+  return spreadOfValues(searchesOf(steps).map(heldRate));
+}
+
+/** The steps of that search of one broker whose highest rate is the median. */
+export function middleSearch(steps: readonly StoredStep[]): StoredStep[] {
+  const searches = searchesOf(steps).toSorted((a, b) => heldRate(a) - heldRate(b));
+  return searches[Math.floor(searches.length / 2)] ?? [];
+}
+
+function searchesOf(steps: readonly StoredStep[]): StoredStep[][] {
+  return [...Map.groupBy(steps, ({ search }) => search).values()];
+}
+
+/** 0 if no step of the search was held. */
+function heldRate(steps: readonly StoredStep[]): number {
   return Math.max(0, ...steps.filter(({ result }) => isHeld(result)).map(({ rate }) => rate));
 }
 
-/** What was exhausted in the first step above the held rate. */
-export function limitOf(steps: readonly StoredStep[], machineCores: number): string {
+/** What was exhausted in the first step above the held rate, in the middle search. */
+export function limitOf(all: readonly StoredStep[], machineCores: number): string {
+  const steps = middleSearch(all);
   const held = heldRate(steps);
   const [next] = steps.filter(({ rate }) => rate > held).toSorted((a, b) => a.rate - b.rate);
   if (next?.result === undefined) return 'late records';

@@ -32,7 +32,7 @@ export function methodSection(run: StoredRun): string[] {
     `- Each load begins with a warm-up of ${secondsOf('warmUp')} seconds, or ${secondsOf('firstWarmUp')} on new brokers. Rounds of ${secondsOf('fixed')} seconds follow, in which Apache Kafka and Odradek take turns.`,
     ...idleLines(run),
     `- To find the highest rate, the benchmark doubles the rate every ${secondsOf('sustained')} seconds until the p99 is too high. It then returns to the last good rate, and raises it`,
-    `  by a factor of ${RATE_FACTOR} until two steps in a row fail, or until records are late. This search runs once, so a pause of the machine can move the result by a step or more.`,
+    `  by a factor of ${RATE_FACTOR} until two steps in a row fail, or until records are late. A pause of the machine can end a search early, so the brokers take turns here too.`,
     ...(stepsOf(run, { kind: 'floor' }).length > 0 ? floor : []),
     '',
     ...loadsTable(run),

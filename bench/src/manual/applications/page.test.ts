@@ -50,3 +50,22 @@ test('the floor and the counts appear where they are stored', () => {
   assert.match(page, /^\| load \| setup \| server \| Produce requests \|$/m);
   assert.match(page, /^\| keyed \| franz-go, three nodes \| Odradek \| 0\.26 \|$/m);
 });
+
+test('the highest rate and its limit are those of the middle search', () => {
+  const searches = (kind: StoredStep['kind'], heldRates: readonly number[]): StoredStep[] =>
+    heldRates.flatMap((rate, index) => {
+      const setup = { size: 'one-node', measurement: 'sustained', search: index + 1 } as const;
+      const slow = { ...result, p99Ms: 150, brokerCores: (index + 1) / 10 };
+      return [
+        step(kind, { ...setup, rate }),
+        step(kind, { ...setup, rate: 2 * rate, result: slow }),
+      ];
+    });
+  const page = pageOf([
+    ...searches('apache', [400, 100, 200]),
+    ...searches('odradek', [300, 600, 100]),
+  ]);
+  const row =
+    '| keyed | 200 (100–400) | 300 (100–600) | 1.5 | delays (0.3 + 0.3) | delays (0.1 + 0.3) |';
+  assert.ok(page.split('\n').includes(row), page);
+});

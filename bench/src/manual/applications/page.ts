@@ -8,7 +8,7 @@ import type { StoredRun, StoredStep } from '../../applications/stored-run.ts';
 import { SUBJECTS, type Subject } from '../../measuring/measurements.ts';
 import type { Origin } from '../../measuring/origin.ts';
 import { type Column, ranged, rounded, type Spread, table } from '../cells.ts';
-import { heldRate, KIND_NAMES, limitOf, type Selection, spreadOf, stepsOf } from './figures.ts';
+import { heldSpread, KIND_NAMES, limitOf, type Selection, spreadOf, stepsOf } from './figures.ts';
 import { methodSection } from './method-text.ts';
 
 /** The steps of one load. */
@@ -45,12 +45,14 @@ export function applicationLoadsLines(run: StoredRun, origin: Origin): string[] 
 function sustainedSection(run: StoredRun, cores: number): string[] {
   const rows = pairedRows(run, { measurement: 'sustained', client: 'franz-go', size: 'one-node' });
   if (rows.length === 0) return [];
-  const ratio = ({ apache, odradek }: Row): string =>
-    heldRate(apache) === 0 ? '–' : (heldRate(odradek) / heldRate(apache)).toFixed(1);
+  const ratio = ({ apache, odradek }: Row): string => {
+    const [ours, theirs] = [heldSpread(odradek).median, heldSpread(apache).median];
+    return theirs === 0 ? '–' : (ours / theirs).toFixed(1);
+  };
   const columns: Column<Row>[] = [
     LOAD,
-    { title: 'records/s: Apache Kafka', cell: ({ apache }) => rounded(heldRate(apache)) },
-    { title: 'Odradek', cell: ({ odradek }) => rounded(heldRate(odradek)) },
+    { title: 'records/s: Apache Kafka', cell: ({ apache }) => ranged(heldSpread(apache)) },
+    { title: 'Odradek', cell: ({ odradek }) => ranged(heldSpread(odradek)) },
     { title: 'times better', cell: ratio },
     { title: 'limit: Apache Kafka', isText: true, cell: ({ apache }) => limitOf(apache, cores) },
     { title: 'Odradek', isText: true, cell: ({ odradek }) => limitOf(odradek, cores) },
@@ -59,7 +61,8 @@ function sustainedSection(run: StoredRun, cores: number): string[] {
     '',
     '## Highest rate',
     '',
-    `The table shows the highest rate at which the p99 stays below ${P99_MS_MAX} ms, with franz-go on one node. The column *limit* says who ran out of CPU`,
+    `The table shows the highest rate at which the p99 stays below ${P99_MS_MAX} ms, with franz-go on one node. Each figure is the median of several searches,`,
+    'with their range in brackets. The chart and the column *limit* describe the search that found the median. That column says who ran out of CPU',
     'at the next higher rate, followed by the cores that the broker and the clients used at that rate. "Delays" means that the p99 was too high although CPU time was left.',
     '',
     '![p99 against the rate, for each load](../images/application-loads.svg)',
