@@ -118,7 +118,7 @@ const controllerEvents: readonly (readonly [name: string, event: string, until: 
 
 export const brokerBlocks: Readonly<Record<string, Block>> = {
   machine: ({ origin: { at, commit, node, machine, apacheVersion, java, peers } }) => [
-    `All figures are from one run on ${at.slice(0, 10)}, with Odradek at commit \`${commit}\`, Node ${node.slice(1)} and Apache Kafka ${apacheVersion} on Java ${java}.`,
+    `All figures are from one run that began on ${at.slice(0, 10)}, with Odradek at commit \`${commit}\`, Node ${node.slice(1)} and Apache Kafka ${apacheVersion} on Java ${java}.`,
     `The brokers and the load share one machine with ${machine.cores} cores (${machine.cpu}) and ${machine.memoryGb} GiB of memory.`,
     '',
     `The run also used ${Object.entries(peers)
