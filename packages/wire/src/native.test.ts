@@ -1,6 +1,7 @@
 /** The JavaScript that stands in for the native libraries agrees with them. */
 import assert from 'node:assert/strict';
 import { createHash } from 'node:crypto';
+import { createRequire } from 'node:module';
 import test from 'node:test';
 import { crc32c } from '@node-rs/crc32';
 import * as fc from 'fast-check';
@@ -25,6 +26,12 @@ test('the native libraries are used where they are installed', () => {
   assert.equal(nativeCrc32()?.crc32c, crc32c);
   assert.equal(loadLz4()?.compressSync, lz4.compressSync);
   assert.ok(loadSnappy() !== undefined);
+});
+
+test('the library for CRC-32C has the version that was measured as the fastest', () => {
+  const { version } = createRequire(import.meta.url)('@node-rs/crc32/package.json');
+  const advice = 'compare its speed with that of 1.10.6 before you keep it (see decision 5)';
+  assert.equal(version, '1.10.6', `@node-rs/crc32 ${version} is installed: ${advice}`);
 });
 
 test('the table gives the same CRC-32C, from any position and earlier checksum', async () => {
