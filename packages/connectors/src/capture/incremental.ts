@@ -72,6 +72,8 @@ export class IncrementalSnapshots {
 
   set isPaused(isPaused: boolean) {
     this.#isPaused = isPaused;
+    // The time in which no snapshot could run does not count as waiting for the database.
+    this.#busySince = undefined;
     const isShown = isPaused && this.#requests.length > 0;
     this.#task.setProblem(
       snapshotWaits(),
