@@ -2,8 +2,7 @@
  * CRC-32C (Castagnoli) of bytes, natively: the checksum of record batches and of state files. A
  * loop of our own was measured: it is faster below 100 bytes only, which no batch is.
  *
- * The library is kept at 1.10.6, which checks 17 GB/s; 1.10.8 was built so that it checks 4, and a
- * node then spent a quarter of its time here. Measure before you raise it.
+ * The library is kept at 1.10.6, because 1.10.8 is much slower (decision 5). Measure before you raise it.
  *
  * Not the CRC-32 of message formats 0 and 1: that is `crc32.ts`.
  * Spec: RFC 3720, appendix B.4; KIP-98.
