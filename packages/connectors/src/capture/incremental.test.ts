@@ -1,16 +1,14 @@
 import assert from 'node:assert/strict';
 import test from 'node:test';
+import { problemRecorder } from '@odradek/connect/testing';
 import { IncrementalSnapshots } from './incremental.ts';
 
 const table = 'db.a';
 
 /** The database never has a chunk, as with a transaction that stays open. */
 function blockedSnapshots() {
-  const problems = new Map<string, string | undefined>();
-  const task = {
-    setProblem: (problem: object, message?: string) =>
-      problems.set(JSON.stringify(problem), message),
-  };
+  const problems = new Map<string, string>();
+  const task = problemRecorder(problems);
   const log = { markEnd: async () => () => true, chunk: async () => undefined };
   const parts = {
     scope: { tables: [{ name: table }] },
@@ -19,7 +17,7 @@ function blockedSnapshots() {
   const snapshots = new IncrementalSnapshots(task as never, log as never, parts as never, {});
   const problemsAfterStep = async () => {
     await Array.fromAsync(snapshots.step());
-    return [...problems.values()].filter((message) => message !== undefined);
+    return [...problems.keys()];
   };
   return { snapshots, problemsAfterStep };
 }
@@ -50,8 +48,6 @@ for (const [name, { stop, start }] of Object.entries(interruptions)) {
     start(snapshots);
     assert.deepEqual(await problemsAfterStep(), []);
     t.mock.timers.tick(31_000);
-    assert.deepEqual(await problemsAfterStep(), [
-      'the snapshot of db.a waits for open transactions, or for earlier changes',
-    ]);
+    assert.deepEqual(await problemsAfterStep(), ['capture.snapshot-waits db.a']);
   });
 }
