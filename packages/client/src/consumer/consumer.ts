@@ -424,7 +424,7 @@ export class Consumer<Key = Buffer, Value = Buffer>
   }
 
   async #close(): Promise<void> {
-    this.#reader.stop();
+    await this.#reader.stop();
     try {
       await this.#lanes.close(() => this.#reader.close());
     } finally {

@@ -299,10 +299,11 @@ export class Reader {
     return this.#member?.leadership ?? NO_LEADERSHIP;
   }
 
-  /** Returns no more records from now on. */
-  stop(): void {
+  /** Returns no more records from now on. Resolves when no request waits for a rebalance. */
+  async stop(): Promise<void> {
     this.#isClosed = true;
     this.#wakeup.notify();
+    await this.#member?.stopJoining?.();
   }
 
   /** Must be called once, after `stop`. */

@@ -112,6 +112,13 @@ export class Pool {
     for (const connection of [...this.#open.values()]) connection.destroy(error);
   }
 
+  /** Like `destroyAll`, for the connections of one lane. */
+  destroyLane(lane: string, error: Error): void {
+    for (const [key, connection] of [...this.#open]) {
+      if (key.endsWith(`/${lane}`)) connection.destroy(error);
+    }
+  }
+
   /** Like `destroyAll`, for the connections to one broker. */
   destroyTo(address: Address, error: Error): void {
     for (const [key, connection] of [...this.#open]) {

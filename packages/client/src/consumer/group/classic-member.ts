@@ -7,14 +7,22 @@
  */
 import { errorCode } from '@odradek/wire';
 import type { AbortSignalLike } from '@odradek/world';
+import { LEAVE_MS } from '../../cluster/coordinators.ts';
 import { backoffMs } from '../../cluster/retry.ts';
 import { keyOf, type TopicPartition } from '../../cluster/topic-partition.ts';
-import { BrokerError, checkCode, isRetriableError } from '../../errors/errors.ts';
+import { BrokerError, ConnectionError, checkCode, isRetriableError } from '../../errors/errors.ts';
 import { leaveGroup } from '../../net/calls.ts';
 import type { CommitIdentity } from '../../offsets/committed.ts';
-import { orAborted } from '../../waiting/abort.ts';
+import { orAborted, within } from '../../waiting/abort.ts';
 import { Heartbeat } from './heartbeat.ts';
-import { type GroupParts, isCooperative, requestJoin, requestSync, topicsOf } from './join.ts';
+import {
+  type GroupParts,
+  isCooperative,
+  type Membership,
+  requestJoin,
+  requestSync,
+  topicsOf,
+} from './join.ts';
 import {
   type GroupLeadership,
   type MemberHost,
@@ -37,10 +45,13 @@ export class ClassicMember implements Participant {
   /** Other members may have our partitions already. */
   #isLost = false;
   #joining: Promise<void> | undefined;
+  /** The JoinGroup and SyncGroup requests in progress. Unlike `#joining`, it calls no listener. */
+  #requesting: Promise<unknown> | undefined;
+  readonly #abandon = new AbortController();
   #failure: Error | undefined;
   /** Set if this member made the last assignment. */
   #counts: PartitionCounts | undefined;
-  #hasLeft = false;
+  #isLeaving = false;
 
   constructor(parts: GroupParts, host: MemberHost) {
     this.#parts = parts;
@@ -87,23 +98,43 @@ export class ClassicMember implements Participant {
     this.#heartbeat.setReaderWaiting(isWaiting);
   }
 
+  /**
+   * A broker answers the requests of a connection in order, and JoinGroup can wait for other members
+   * for minutes. The last commit and LeaveGroup must not wait behind it: the group would keep this
+   * member, and its next rebalance would wait for the member's session to time out.
+   */
+  async stopJoining(): Promise<void> {
+    this.#isLeaving = true;
+    if (this.#requesting === undefined) return;
+    const { cluster, groupId, lane } = this.#parts;
+    const ended = this.#requesting.catch(() => undefined);
+    try {
+      await within(cluster.world, ended, LEAVE_MS, `joining group ${groupId}`);
+    } catch {
+      const why = new ConnectionError(`the consumer has stopped joining group ${groupId}`);
+      this.#requesting = undefined;
+      this.#abandon.abort(why);
+      cluster.pool.destroyLane(lane, why);
+    }
+  }
+
   /** Leaves the group. A static member keeps its place, for when it comes back. */
   async leave(): Promise<void> {
-    this.#hasLeft = true;
     this.#heartbeat.stop();
+    await this.stopJoining();
     if (this.#parts.settings.groupInstanceId === null) await this.#sendLeave('the consumer closed');
   }
 
   async #rejoin(): Promise<void> {
     const { world, settings } = this.#parts.cluster;
-    for (let attempt = 0; this.needsUpdate && !this.#hasLeft;) {
+    for (let attempt = 0; this.needsUpdate && !this.#isLeaving;) {
       if (this.#failure !== undefined) throw this.#failure;
       try {
         await this.#dropLost();
         await this.#joinOnce();
         attempt = 0;
       } catch (error) {
-        if (this.#handle(error)) continue;
+        if (this.#handle(error) || this.#abandon.signal.aborted) continue;
         if (!isRetriableError(error)) {
           this.#parts.counters.giveUp();
           throw error;
@@ -119,38 +150,48 @@ export class ClassicMember implements Participant {
     await this.#dropLost();
     const before = this.#host.owned();
     if (!this.#isCooperative && before.length > 0) await this.#host.revoke(before);
+    if (this.#isLeaving) return;
     this.#heartbeat.stop();
     this.#mustJoin = false;
-    const membership = { memberId: this.#memberId, generationId: this.#generationId };
     try {
-      const owned = this.#host.owned();
-      counters.joining();
-      const joined = await requestJoin(this.#parts, membership, this.#host.topics(), owned);
-      // The member id comes first, so that a lost answer leaves no dead member in the group.
-      if (joined.errorCode === errorCode.MEMBER_ID_REQUIRED) this.#memberId = joined.memberId;
-      checkCode(joined.errorCode, `joining group ${this.#parts.groupId}`);
-      counters.joins.end();
-      this.#memberId = joined.memberId;
-      this.#generationId = joined.generationId;
-      this.leadership = { leaderId: joined.leader, assignor: joined.protocolName ?? '' };
-      const isLeader = joined.leader === joined.memberId;
-      const counts = isLeader
-        ? await PartitionCounts.of(this.#parts.cluster, topicsOf(joined))
-        : undefined;
-      const assigned = await requestSync(this.#parts, joined, counts?.byTopic ?? new Map());
-      this.#counts = counts;
-      if (this.#hasLeft) return;
+      const requesting = this.#joinAndSync().finally(() => {
+        this.#requesting = undefined;
+      });
+      this.#requesting = requesting;
+      const { assigned, isAlone } = await requesting;
+      if (this.#isLeaving) return;
       this.#heartbeat.renewedMs = this.#parts.cluster.world.clock.monotonicMs();
-      this.#heartbeat.start(
-        { memberId: this.#memberId, generationId: this.#generationId },
-        { isAlone: isLeader && joined.members.length === 1 },
-      );
+      this.#heartbeat.start(this.#membership, { isAlone });
       await this.#applyAssignment(assigned);
       counters.rebalances.end();
     } catch (error) {
       this.#mustJoin = true;
       throw error;
     }
+  }
+
+  async #joinAndSync(): Promise<{ assigned: readonly TopicPartition[]; isAlone: boolean }> {
+    const { cluster, counters, groupId } = this.#parts;
+    const { signal } = this.#abandon;
+    const [topics, owned] = [this.#host.topics(), this.#host.owned()];
+    counters.joining();
+    const joined = await requestJoin(this.#parts, this.#membership, topics, owned, signal);
+    // The member id comes first, so that a lost answer leaves no dead member in the group.
+    if (joined.errorCode === errorCode.MEMBER_ID_REQUIRED) this.#memberId = joined.memberId;
+    checkCode(joined.errorCode, `joining group ${groupId}`);
+    counters.joins.end();
+    this.#memberId = joined.memberId;
+    this.#generationId = joined.generationId;
+    this.leadership = { leaderId: joined.leader, assignor: joined.protocolName ?? '' };
+    const isLeader = joined.leader === joined.memberId;
+    const counts = isLeader ? await PartitionCounts.of(cluster, topicsOf(joined)) : undefined;
+    const assigned = await requestSync(this.#parts, joined, counts?.byTopic ?? new Map(), signal);
+    this.#counts = counts;
+    return { assigned, isAlone: isLeader && joined.members.length === 1 };
+  }
+
+  get #membership(): Membership {
+    return { memberId: this.#memberId, generationId: this.#generationId };
   }
 
   /** A cooperative member revokes the partitions that it lost, and then joins again. */

@@ -7,6 +7,7 @@
 
 import type { Decoded } from '@odradek/wire';
 import * as wire from '@odradek/wire/definitions';
+import type { AbortSignalLike } from '@odradek/world';
 import type { Cluster } from '../../cluster/cluster.ts';
 import type { Coordinators } from '../../cluster/coordinators.ts';
 import type { TopicPartition } from '../../cluster/topic-partition.ts';
@@ -62,6 +63,7 @@ export async function requestJoin(
   membership: Membership,
   topics: readonly string[],
   owned: readonly TopicPartition[],
+  signal: AbortSignalLike,
 ): Promise<Joined> {
   const { coordinators, settings, groupId, lane } = parts;
   const { generationId, memberId } = membership;
@@ -89,6 +91,7 @@ export async function requestJoin(
     },
     {
       lane,
+      signal,
       timeoutMs: settings.pollIntervalMsMax + JOIN_MARGIN_MS,
       codeOf: (answer) => answer.errorCode,
     },
@@ -100,6 +103,7 @@ export async function requestSync(
   parts: GroupParts,
   joined: Joined,
   counts: PartitionCounts,
+  signal: AbortSignalLike,
 ): Promise<readonly TopicPartition[]> {
   const { coordinators, settings, groupId, lane } = parts;
   const isDividing = joined.leader === joined.memberId && !joined.skipAssignment;
@@ -118,6 +122,7 @@ export async function requestSync(
     },
     {
       lane,
+      signal,
       timeoutMs: settings.pollIntervalMsMax + JOIN_MARGIN_MS,
       codeOf: ({ errorCode: code }) => code,
     },

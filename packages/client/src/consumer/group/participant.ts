@@ -46,6 +46,8 @@ export interface Participant {
   rejoin(): void;
   /** Whether the reader is waiting for records; otherwise it is processing some. */
   setReaderWaiting(isWaiting: boolean): void;
+  /** Begins no further rebalance. Soon gives up one that keeps other requests waiting. */
+  stopJoining?(): Promise<void>;
   /** Leaves the group. A static member keeps its place, for when it comes back. */
   leave(): Promise<void>;
 }
