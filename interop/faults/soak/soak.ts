@@ -3,7 +3,7 @@
  * with changing members, and a copier with transactions. It prints a report as a line of JSON every
  * ten seconds, and a last one when all records have arrived everywhere.
  *
- * `node soak.ts BOOTSTRAP PARTITIONS`; the topics `numbers` and `copies` must exist.
+ * `node soak.ts BOOTSTRAP PARTITIONS SESSION_MS`; the topics `numbers` and `copies` must exist.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { Client, type Consumer, type ConsumerOptions } from '@odradek/client';
@@ -34,7 +34,7 @@ const BURST = 25;
 const padding = 'x'.repeat(100);
 const ARRIVE_WITHIN_MS = 120_000;
 
-const [bootstrapServers = '', partitionWord = '1'] = process.argv.slice(2);
+const [bootstrapServers = '', partitionWord = '1', sessionWord = '45000'] = process.argv.slice(2);
 const partitions = Number(partitionWord);
 const client = new Client({ bootstrapServers, clientId: 'soak', logLevel: 'error' });
 const isOver = new AbortController();
@@ -152,12 +152,13 @@ function report(isLast: boolean): void {
 const reports = setInterval(() => report(false), CHANGE_EVERY_MS);
 const ended = new AbortController();
 const earliest = { autoOffsetReset: 'earliest' } as const;
+const classic = { groupProtocol: 'classic', sessionTimeoutMs: Number(sessionWord) } as const;
 const log = client.consumer({ ...earliest, topics: 'numbers' });
 const copies = client.consumer({ ...earliest, topics: 'copies', isolation: 'read_committed' });
 const working = Promise.all([
   read(log, orderOf('the log')),
   read(copies, orderOf('copies')),
-  changeMembers({ ...earliest, groupId: 'classic', groupProtocol: 'classic' }, ended.signal),
+  changeMembers({ ...earliest, ...classic, groupId: 'classic' }, ended.signal),
   changeMembers({ ...earliest, groupId: 'consumer', groupProtocol: 'consumer' }, ended.signal),
   copy(ended.signal),
 ]);

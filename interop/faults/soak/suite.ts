@@ -18,6 +18,13 @@ const KILL_EVERY_MS = 60_000;
 const PARTITIONS = 4;
 /** Allows for the memory allocator's overhead. A leak would grow more in an hour. */
 const GROWTH_MAX = 1.25;
+/**
+ * A member that closes while the broker is down stays in its group for one session, which begins
+ * anew with each restart. So sessions must be much shorter than the time between two kills.
+ */
+const SESSION_MS = 15_000;
+/** Three minutes of reports, which is three kills. */
+const IDLE_REPORTS_MAX = 18;
 
 export const soak: Suite = {
   name: 'soak',
@@ -30,12 +37,15 @@ export const soak: Suite = {
 
 async function runSoak(score: Score, options: SuiteOptions): Promise<void> {
   const minutes = options.only.number() ?? MINUTES_USUAL;
-  await using node = await startNode({ kind: options.target });
+  const properties = {
+    'group.consumer.min.session.timeout.ms': SESSION_MS,
+    'group.consumer.session.timeout.ms': SESSION_MS,
+  };
+  await using node = await startNode({ kind: options.target, properties });
   await createTopics(node.bootstrap, ['numbers', 'copies'], { partitions: PARTITIONS });
   const program = join(import.meta.dirname, 'soak.ts');
-  const child = spawn(process.execPath, [program, node.bootstrap, String(PARTITIONS)], {
-    stdio: ['pipe', 'pipe', 'inherit'],
-  });
+  const args = [program, node.bootstrap, String(PARTITIONS), String(SESSION_MS)];
+  const child = spawn(process.execPath, args, { stdio: ['pipe', 'pipe', 'inherit'] });
   const reports: SoakReport[] = [];
   createInterface({ input: child.stdout }).on('line', (line) => {
     reports.push(JSON.parse(line) as SoakReport);
@@ -60,6 +70,15 @@ async function runSoak(score: Score, options: SuiteOptions): Promise<void> {
       const isRepeated = repeated > 0 && !reader.startsWith('group');
       if (count === last.sent && lost === 0 && !isRepeated) continue;
       throw new Error(`${reader}: ${count} of ${last.sent}, ${lost} lost, ${repeated} repeated`);
+    }
+  });
+  await score.check('no reader stands still for three minutes', async () => {
+    for (const [index, { readers, sent }] of reports.entries()) {
+      const later = reports[index + IDLE_REPORTS_MAX];
+      for (const [reader, { count }] of Object.entries(readers)) {
+        if (later?.readers[reader]?.count === count)
+          throw new Error(`${reader} stayed at ${count} of ${sent} records`);
+      }
     }
   });
   await score.check('memory does not grow', async () => {
