@@ -20,7 +20,7 @@ const PARTITIONS = 4;
 const GROWTH_MAX = 1.25;
 /**
  * A member that closes while the broker is down stays in its group for one session, which begins
- * anew with each restart. So sessions must be much shorter than the time between two kills.
+ * again with each restart. So sessions must be much shorter than the time between two kills.
  */
 const SESSION_MS = 15_000;
 /** Three minutes of reports, which is three kills. */
@@ -72,7 +72,7 @@ async function runSoak(score: Score, options: SuiteOptions): Promise<void> {
       throw new Error(`${reader}: ${count} of ${last.sent}, ${lost} lost, ${repeated} repeated`);
     }
   });
-  await score.check('no reader stands still for three minutes', async () => {
+  await score.check('no reader stalls for three minutes', async () => {
     for (const [index, { readers, sent }] of reports.entries()) {
       const later = reports[index + IDLE_REPORTS_MAX];
       for (const [reader, { count }] of Object.entries(readers)) {
