@@ -116,12 +116,18 @@ export class Stage {
 
   /** Waits for a line in the log of any node, and returns its fields. */
   async logged(pattern: RegExp): Promise<ReportFields> {
-    const find = () =>
-      this.cluster.nodes
-        .flatMap(({ lines }) => lines)
-        .find(({ message, fields }) => pattern.test(`${message} ${String(fields['reason'])}`));
-    await this.site.until('it is logged', () => (find() ? undefined : String(pattern)));
-    return find()?.fields ?? {};
+    await this.site.until('it is logged', () =>
+      this.findLogged(pattern) ? undefined : String(pattern),
+    );
+    return this.findLogged(pattern) ?? {};
+  }
+
+  /** The fields of such a line, if a node has logged one. */
+  findLogged(pattern: RegExp): ReportFields | undefined {
+    return this.cluster.nodes
+      .flatMap(({ lines }) => lines)
+      .find(({ message, fields }) => pattern.test(`${message} ${String(fields['reason'])}`))
+      ?.fields;
   }
 
   /** Waits until nodes have reached these rare branches. */

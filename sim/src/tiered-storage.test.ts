@@ -11,6 +11,7 @@ import { SimulatedStore, TIERED_TOPIC } from './store/store.ts';
 
 const where = { topic: 't', partition: 0 };
 const NONE = /^$/;
+const LOST_PART = /has lost a part of a segment/;
 
 for (const [name, check] of Object.entries(objectStoreContract)) {
   test(`the simulated store: ${name}`, async () => {
@@ -272,6 +273,36 @@ for (const kind of ['index', 'log']) {
       for (const key of lost) tier.store.objects.delete(key);
       await tier.fill(0);
       await stage.partition.checkServed();
+      if (kind === 'log') await stage.logged(LOST_PART);
+    },
+  );
+}
+
+for (const deleted of ['topic', 'segment']) {
+  tieredScenario(
+    `a ${deleted} that is deleted while a follower checks its upload is not reported as lost`,
+    async (tier, stage) => {
+      const slow = new SimulatedStore(stage.cluster.simulation.random, tier.store.objects);
+      stage.cluster.node(3).store = slow;
+      await stage.stop([3]);
+      await stage.start([3]);
+      let isChecking = false;
+      slow.hangs = (key) => {
+        const isListOfParts = /\/records\/[^/]+\/$/.test(key);
+        isChecking ||= isListOfParts;
+        return isListOfParts;
+      };
+      await stage.write(20);
+      await tier.until('the follower lists the parts of a segment', () => isChecking);
+      if (deleted === 'topic') {
+        // The objects of a topic are removed in no fixed order.
+        tier.store.refuses = (call, key) => call === 'delete' && key.endsWith('.index');
+        await tier.client.admin().deleteTopics(['t']);
+      } else await tier.configure({ 'retention.ms': '1000' });
+      await tier.until('the parts are deleted', () => tier.store.keys(/\.log$/).length === 0);
+      slow.hangs = () => false;
+      await stage.site.sleep(10_000);
+      assert.equal(stage.findLogged(LOST_PART), undefined);
     },
   );
 }

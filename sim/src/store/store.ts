@@ -20,7 +20,7 @@ const FAULT_SHARE_MAX = 0.03;
 const SLOW_MS_MAX = 2000;
 
 export class SimulatedStore {
-  readonly objects: Map<string, Buffer> = new Map();
+  readonly objects: Map<string, Buffer>;
   latencyMs = 5;
   /** The chance of each kind of fault, for each request. */
   #faultShare = 0;
@@ -28,7 +28,9 @@ export class SimulatedStore {
   hangs: (key: string) => boolean = () => false;
   readonly #random: SimulatedRandom;
 
-  constructor(random: SimulatedRandom) {
+  /** With the objects of another store, it gives one node faults of its own. */
+  constructor(random: SimulatedRandom, objects: Map<string, Buffer> = new Map()) {
+    this.objects = objects;
     this.#random = random;
   }
 

@@ -95,12 +95,14 @@ export class Catalog {
     return new StoreError(`${place} lacks ${describeOffsets(gap)}`, UNREADABLE);
   }
 
-  async checkParts({ id, size }: RemoteSegment): Promise<void> {
+  async checkParts(segment: RemoteSegment): Promise<void> {
     const { store, world } = this.#context;
+    const { id, size } = segment;
     let found = 0;
     for await (const part of store.list(this.layout.parts(id))) found += part.size;
     if (found === size) this.suspects.delete(id);
     if (found === size || this.suspects.has(id)) return;
+    if (await this.#wasDeleted(segment)) throw new Superseded();
     this.suspects.add(id);
     const message =
       'the remote store has lost a part of a segment; the local one is kept until it is uploaded again';
@@ -127,6 +129,17 @@ export class Catalog {
       coverage.add(segment, Math.min(segment.endOffset, endOffset, isSame ? Infinity : localStart));
     }
     return coverage;
+  }
+
+  /**
+   * Another broker may delete a segment or its topic before this one knows of it, so the store is asked. A topic's
+   * mark is written before its objects are removed, and a segment's index is removed before its parts.
+   */
+  async #wasDeleted({ id, endOffset }: RemoteSegment): Promise<boolean> {
+    const { store, layout } = this.#context;
+    if ((await store.get(layout.deletedTopics + this.replica.topicId)) !== undefined) return true;
+    const { segments } = await this.layout.list(store, endOffset, endOffset);
+    return !segments.some((segment) => segment.id === id);
   }
 
   async #load(): Promise<Contents> {
