@@ -8,6 +8,7 @@ const output = `=== RUN   TestOne
 === RUN   TestTwo/range
 === CONT  TestOne
     one_test.go:12: it waits
+    testConsumer sendErr group=g: an error of another test
 === NAME  TestTwo/range
     two_test.go:7: got 3
         records

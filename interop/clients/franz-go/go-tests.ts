@@ -15,6 +15,8 @@ const outcomeLine = /^ *--- (PASS|FAIL|SKIP): (\S+) \((\d+\.\d+)s\)$/;
 const testNameLine = /^=== (?:RUN|CONT|NAME) +(\S+)$/;
 /** franz-go names each topic and group of a failed test, which would push the error out. */
 const cleanupLine = /FAILED TESTING -- NOT DELETING/;
+/** franz-go prints these lines without a test's name, so they may appear in the output of any parallel test. */
+const unownedLine = /^ {4}testConsumer sendErr /;
 const outcomes = { PASS: 'pass', FAIL: 'fail', SKIP: 'skip' } as const;
 /** Only the end of a test's output is kept, which contains the error. */
 const SAID_CHARACTERS_MAX = 600;
@@ -37,7 +39,7 @@ export function readGoTests(output: string): readonly GoTest[] {
     }
     const next = testNameLine.exec(line)?.[1];
     if (next !== undefined) speaker = next;
-    else if (/^ {4}/.test(line) && !cleanupLine.test(line)) {
+    else if (/^ {4}/.test(line) && !cleanupLine.test(line) && !unownedLine.test(line)) {
       said.set(speaker, `${said.get(speaker) ?? ''}${line.trim()} `.slice(-SAID_CHARACTERS_MAX));
     }
   }
