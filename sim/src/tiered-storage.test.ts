@@ -301,6 +301,7 @@ for (const deleted of ['topic', 'segment']) {
       } else await tier.configure({ 'retention.ms': '1000' });
       await tier.until('the parts are deleted', () => tier.store.keys(/\.log$/).length === 0);
       slow.hangs = () => false;
+      // A check that finds a deletion leaves nothing to wait for. In simulated time, this is 25 rounds of the tier.
       await stage.site.sleep(10_000);
       assert.equal(stage.findLogged(LOST_PART), undefined);
     },
